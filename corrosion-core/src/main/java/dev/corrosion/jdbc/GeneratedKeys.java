@@ -1,7 +1,7 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.binding.InsertStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -2,9 +2,9 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.LikeEscape;
-import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.binding.LikeEscape;
+import dev.corrosion.sql.binding.ParameterBinder;
 import dev.corrosion.store.sqlite.SizeLimits;
 import java.io.IOException;
 import java.io.InputStream;
@@ -130,24 +130,23 @@ final class JdbcParameters {
 
     /** Returns the statement with the current values. */
     StatementExecution.BoundStatement bind(JdbcSql sql) throws SQLException {
-        if (!LikeEscape.isIn(values)) {
-            return bind(sql, values);
-        }
-        Statement escaped = LikeEscape.declare(sql.text(), values);
-        return bind(sql.withText(escaped.sql()), escaped.parameters());
-    }
-
-    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values)
-            throws SQLException {
-        if (ParameterBinder.areSimple(values)) {
-            return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
-        }
         try {
-            Statement bound = BINDER.bindByIndex(sql.text(), values);
-            return new StatementExecution.BoundStatement(sql.withText(bound.sql()), bound.parameters());
+            if (!LikeEscape.isIn(values)) {
+                return bind(sql, values);
+            }
+            Statement escaped = LikeEscape.declare(sql.text(), values);
+            return bind(sql.withText(escaped.sql()), escaped.parameters());
         } catch (IllegalArgumentException | CorrosionException e) {
             throw new SQLDataException(e.getMessage(), "22000", e);
         }
+    }
+
+    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values) {
+        if (ParameterBinder.areSimple(values)) {
+            return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
+        }
+        Statement bound = BINDER.bindByIndex(sql.text(), values);
+        return new StatementExecution.BoundStatement(sql.withText(bound.sql()), bound.parameters());
     }
 
     private static long length(@Nullable Object[] args) {

@@ -1,9 +1,9 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.MultipleStatementsException;
 import dev.corrosion.sql.Nesting;
-import dev.corrosion.sql.RecentTexts;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
@@ -29,7 +29,7 @@ import java.util.Set;
  */
 record JdbcSql(String text, boolean writes, boolean inserts, boolean keepable) {
 
-    private static final RecentTexts<JdbcSql, SQLException> RECENT = new RecentTexts<>(JdbcSql::parseAnew);
+    private static final CachedSql.Reader<JdbcSql, SQLException> READER = text -> parseAnew(text.sql());
 
     private static final Set<String> READS = Set.of("SELECT", "VALUES", "EXPLAIN");
     private static final Set<String> WRITES = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
@@ -80,7 +80,7 @@ record JdbcSql(String text, boolean writes, boolean inserts, boolean keepable) {
      * @throws SQLException if it is not a single statement, or not permitted; the message names the alternative
      */
     static JdbcSql parse(String sql) throws SQLException {
-        return RECENT.get(sql);
+        return CachedSql.of(sql).get(READER);
     }
 
     private static JdbcSql parseAnew(String sql) throws SQLException {

@@ -6,7 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.OpenTransaction;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.DeadlineException;
 import dev.corrosion.store.sqlite.SqlErrors;

@@ -1,7 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.Caller;
-import dev.corrosion.sql.GeneratedIds;
+import dev.corrosion.sql.binding.GeneratedIds;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
 import java.util.ArrayList;

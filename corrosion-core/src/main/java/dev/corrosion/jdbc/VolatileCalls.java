@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -68,7 +69,7 @@ final class VolatileCalls {
                 connection,
                 "SELECT tbl_name, type = 'view', sql FROM sqlite_schema WHERE type <> 'index'",
                 row -> schema.computeIfAbsent(SqlNames.lower(row.getString(1)), name -> new ArrayList<>())
-                        .add(new Definition(row.getBoolean(2), parse(row.getString(3)))));
+                        .add(new Definition(row.getBoolean(2), parse(SqlTokenizer.tokenizeStored(row.getString(3))))));
         schema.values().forEach(all -> all.forEach(one -> one.text().names().retainAll(schema.keySet())));
         schemaVersion = version;
     }
@@ -78,7 +79,7 @@ final class VolatileCalls {
     }
 
     private Calls find(String sql) {
-        Text statement = parse(sql);
+        Text statement = parse(CachedSql.of(sql).storedTokens());
         boolean writes = !Collections.disjoint(statement.names(), WRITES);
         Queue<String> left = new ArrayDeque<>(statement.names());
         while (!left.isEmpty()) {
@@ -95,8 +96,7 @@ final class VolatileCalls {
         return statement.calls();
     }
 
-    private static Text parse(String sql) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
+    private static Text parse(List<SqlToken> tokens) {
         Set<Signature> always = new HashSet<>();
         Set<Signature> withNow = new HashSet<>();
         boolean readsCounters = false;

@@ -24,7 +24,7 @@ import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
-import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.Database;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;

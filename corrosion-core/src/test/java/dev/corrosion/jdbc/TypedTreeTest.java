@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Statement;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.UserSql;
 import java.nio.file.Path;

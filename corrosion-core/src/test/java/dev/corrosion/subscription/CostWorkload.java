@@ -1,8 +1,8 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.Statement;
-import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package dev.corrosion.spring;
 
 import dev.corrosion.JavaValues;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ValueClass;
+import dev.corrosion.sql.binding.ParameterBinder;
 import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.ValueType;
 import java.nio.charset.Charset;

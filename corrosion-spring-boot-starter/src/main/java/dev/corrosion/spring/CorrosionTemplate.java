@@ -25,7 +25,7 @@ import dev.corrosion.spring.transaction.JoiningCalls;
 import dev.corrosion.spring.transaction.TimedBlock;
 import dev.corrosion.spring.transaction.TransactionParticipation;
 import dev.corrosion.spring.transaction.TransactionParticipation.Joined;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

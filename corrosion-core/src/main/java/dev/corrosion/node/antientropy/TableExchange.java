@@ -21,7 +21,7 @@ import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
-import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.subscription.Subscriptions;

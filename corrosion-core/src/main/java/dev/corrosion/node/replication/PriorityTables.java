@@ -2,19 +2,19 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.ParsedSql;
+import dev.corrosion.sql.syntax.UnknownSyntaxException;
+import dev.corrosion.sql.syntax.Write;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Recognizes changes of the tables that are declared with priority, which must not wait behind others. Thread-safe. */
 public final class PriorityTables {
-
-    private static final Pattern WRITE =
-            Pattern.compile("(?i)\\s*+(?:INSERT\\s++INTO|UPDATE|DELETE\\s++FROM)\\s++(\\w++)\\b");
 
     private static final Set<String> REGISTRATIONS = Set.of("machines", "services", "checks");
 
@@ -25,7 +25,7 @@ public final class PriorityTables {
         names = Set.copyOf(tables);
     }
 
-    /** Returns whether all statements write to them, in the plainest forms. Not for access control. */
+    /** Returns whether all statements write to them. Not for access control. */
     public boolean areWrittenBy(List<Statement> statements) {
         return areWrittenBy(statements, names::contains);
     }
@@ -40,12 +40,23 @@ public final class PriorityTables {
             return false;
         }
         for (Statement statement : statements) {
-            Matcher write = WRITE.matcher(statement.sql());
-            if (!write.lookingAt() || !tables.test(SqlNames.lower(write.group(1)))) {
+            // Most statements name none of the tables, and a long one would be parsed at each call.
+            String text = SqlNames.lower(statement.sql());
+            if (names.stream().noneMatch(text::contains) || !writes(statement, tables)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean writes(Statement statement, Predicate<String> tables) {
+        try {
+            return ParsedSql.of(statement.sql()).tree() instanceof Write write
+                    && write.target().rows() instanceof From.Table table
+                    && tables.test(SqlNames.lower(table.name()));
+        } catch (UnknownSyntaxException | HeapFullException e) {
+            return false; // the write itself reports it
+        }
     }
 
     public boolean contains(String table) {

@@ -1,6 +1,6 @@
 package dev.corrosion.spring.data;
 
-import dev.corrosion.sql.LikeEscape;
+import dev.corrosion.sql.binding.LikeEscape;
 import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;

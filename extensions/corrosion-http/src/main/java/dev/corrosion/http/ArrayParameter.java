@@ -3,7 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapFullException;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.List;

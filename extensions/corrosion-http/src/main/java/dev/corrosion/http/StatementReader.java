@@ -3,7 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.Decimals;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
 import java.math.BigDecimal;

@@ -28,7 +28,7 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.PositionSupport.Observer;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.UnflushedWriteException;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

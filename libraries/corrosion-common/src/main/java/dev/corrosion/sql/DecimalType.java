@@ -21,7 +21,7 @@ public record DecimalType(int precision, int scale) {
      * Type to which {@link DecimalParameter} casts a decimal with a fraction. SQLite takes it for REAL, and so
      * does not divide 20.00 as an integer.
      */
-    static final String OF_PARAMETER = "DECIMAL_REAL";
+    public static final String OF_PARAMETER = "DECIMAL_REAL";
 
     private static final Pattern DECLARED = Pattern.compile("(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
             + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");

@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Tells what to write instead of the SQL of other databases that SQLite refuses. */
-final class MissingSql {
+public final class MissingSql {
 
-    static final String CAST = "for x::type, write CAST(x AS type)";
+    public static final String CAST = "for x::type, write CAST(x AS type)";
 
     private static final String NEAR = "near \"(?:%s)\": syntax error";
     private static final String FUNCTION = "no such function: (?:%s)";

@@ -18,7 +18,7 @@ public record SingleStatement(String text, List<SqlToken> tokens) {
      * @throws CorrosionException if the text contains no statement, or {@link SqlTokenizer#tokenize} rejects it
      */
     public static SingleStatement parse(String sql) {
-        List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
+        List<SqlToken> tokens = CachedSql.of(sql).tokens();
         int end = tokens.size();
         while (end > 0 && tokens.get(end - 1).is(";")) {
             end--;
@@ -34,6 +34,6 @@ public record SingleStatement(String text, List<SqlToken> tokens) {
                 throw new MultipleStatementsException(sql, token.start());
             }
         }
-        return new SingleStatement(sql.substring(0, tokens.get(end - 1).end()), List.copyOf(tokens.subList(0, end)));
+        return new SingleStatement(sql.substring(0, tokens.get(end - 1).end()), tokens.subList(0, end));
     }
 }

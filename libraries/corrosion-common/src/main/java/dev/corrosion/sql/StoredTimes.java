@@ -39,14 +39,14 @@ public final class StoredTimes {
     private StoredTimes() {}
 
     /** Returns the forms that Corrosion writes for this very value. */
-    static List<String> own(Object time) {
+    public static List<String> own(Object time) {
         List<String> forms = new ArrayList<>(List.of(TimeForms.sortable(time)));
         add(forms, time.toString());
         return forms;
     }
 
     /** Adds the forms that a row has if it reads as this value, and is near it in the order of the texts. */
-    static List<String> near(Object time) {
+    public static List<String> near(Object time) {
         List<String> forms = own(time);
         if (TimeForms.instant(time) != null) {
             addShort(forms, MILLIS, 'T', "Z"); // strftime with %f

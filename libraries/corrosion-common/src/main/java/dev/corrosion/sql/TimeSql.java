@@ -9,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -54,6 +55,7 @@ public final class TimeSql {
     /** The largest offset, and the minute that a time has begun. */
     private static final String REACH = "1081 minutes";
 
+    private static final Set<String> RANGES = Set.of("<", "<=", ">", ">=");
     private static final Pattern ALONE = Pattern.compile("\\?\\d+|'[^']*'");
 
     /** An operand that has a time. */
@@ -72,15 +74,19 @@ public final class TimeSql {
                 + " unixepoch(x, 'subsec') - unixepoch(y, 'subsec') for the seconds between two";
     }
 
-    /** @param old SQL for the old form of the time */
-    static String written(String old, Object time) {
+    /**
+     * Returns SQL for a time that the node gives its form.
+     *
+     * @param old SQL for the old form of the time
+     */
+    public static String written(String old, Object time) {
         boolean likeInstant = time instanceof OffsetDateTime offset
                 && offset.toString().equals(offset.toInstant().toString());
         return "coalesce(" + old + ", " + (likeInstant ? WRITTEN_IN_UTC : WRITTEN) + ")";
     }
 
     /** Returns SQL for the one of two JSON texts whose times have the form that the cluster writes. */
-    static String writtenJson(String old, String sortable) {
+    public static String writtenJson(String old, String sortable) {
         return "coalesce(" + old + ", " + sortable + ", " + WRITTEN + ")";
     }
 
@@ -91,7 +97,7 @@ public final class TimeSql {
      * @param right the operand that has it
      */
     public static String compare(String left, String operator, Object time, Time right) {
-        if (!Operands.RANGES.contains(operator) && !(time instanceof ZonedDateTime)) {
+        if (!RANGES.contains(operator) && !(time instanceof ZonedDateTime)) {
             StringJoiner list = new StringJoiner(", ", left + (operator.startsWith("=") ? " IN (" : " NOT IN ("), ")");
             List<String> forms = StoredTimes.all(time);
             forms.forEach(form -> list.add(right.as(other -> other.equals(time) ? form : TimeForms.sortable(other))));

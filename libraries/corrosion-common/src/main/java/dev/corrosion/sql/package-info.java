@@ -1,7 +1,6 @@
 /**
  * SQL as text: tokens, names, parameters, and the rules for statements that users pass to a node. Opens no database.
- * {@code PlainSql}, {@code TableColumn}, {@code InsertStatement} and {@code GeneratedIds} run queries on a connection that they
- * are given.
+ * {@code PlainSql} and {@code TableColumn} run queries on a connection that they are given.
  *
  * <p>A node treats some statements specially:
  *

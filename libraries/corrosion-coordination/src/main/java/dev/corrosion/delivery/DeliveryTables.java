@@ -3,7 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.binding.ParameterBinder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

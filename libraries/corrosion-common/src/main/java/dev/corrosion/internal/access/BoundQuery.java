@@ -3,10 +3,9 @@ package dev.corrosion.internal.access;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.access.RefusedException.Reason;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.RecentTexts;
-import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -22,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundQuery {
 
-    private static final RecentTexts<ParameterNumbers, RuntimeException> RECENT =
-            new RecentTexts<>(sql -> ParameterNumbers.ofSqlite(SqlTokenizer.tokenize(sql)));
+    private static final CachedSql.Reader<ParameterNumbers, RuntimeException> NUMBERS =
+            text -> ParameterNumbers.ofSqlite(text.tokens());
 
     private final String sql;
     private final List<@Nullable Object> values;
@@ -41,7 +40,7 @@ public final class BoundQuery {
     public static BoundQuery of(Statement statement) {
         ParameterNumbers numbers;
         try {
-            numbers = RECENT.get(statement.sql());
+            numbers = CachedSql.of(statement.sql()).get(NUMBERS);
         } catch (CorrosionException e) {
             throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }

@@ -216,7 +216,7 @@ final class Cursor {
     }
 
     private static UnknownSyntaxException tooDeep() {
-        return new UnknownSyntaxException("it is nested too deeply");
+        return new UnknownSyntaxException(UnknownSyntaxException.TOO_DEEP);
     }
 
     UnknownSyntaxException unexpected() {

@@ -3,20 +3,17 @@ package dev.corrosion.sql.syntax;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
-import dev.corrosion.sql.RecentTexts;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /** A statement with its syntax tree. Immutable. */
 public final class ParsedSql {
 
-    private static final RecentTexts<ParsedSql, UnknownSyntaxException> RECENT = new RecentTexts<>(ParsedSql::parse);
+    private static final CachedSql.Reader<ParsedSql, UnknownSyntaxException> PARSER = ParsedSql::parse;
 
-    /** Approximate heap for a token and its share of the tree. */
-    private static final int TOKEN_BYTES = 160;
+    /** Approximate heap for a token's share of the tree. */
+    private static final int TREE_BYTES = 80;
 
     private final String text;
     private final List<SqlToken> tokens;
@@ -26,7 +23,7 @@ public final class ParsedSql {
     private ParsedSql(String text, List<SqlToken> tokens) throws UnknownSyntaxException {
         StatementParser parser = new StatementParser(new Cursor(text, tokens));
         this.text = text;
-        this.tokens = Collections.unmodifiableList(tokens);
+        this.tokens = tokens;
         this.isExplained = parser.explain();
         this.tree = parser.statement();
     }
@@ -37,22 +34,20 @@ public final class ParsedSql {
      * @throws UnknownSyntaxException if the text is something else, or nested too deeply
      */
     public static ParsedSql of(String text) throws UnknownSyntaxException {
-        return RECENT.get(text);
+        return CachedSql.of(text).get(PARSER);
     }
 
-    private static ParsedSql parse(String text) throws UnknownSyntaxException {
-        HeapMeter meter = new HeapMeter();
-        List<SqlToken> tokens = new ArrayList<>();
-        try {
-            SqlTokenizer.forEachStored(text, token -> {
-                meter.allocated(TOKEN_BYTES);
-                tokens.add(token);
-            });
-            return new ParsedSql(text, tokens);
+    private static ParsedSql parse(CachedSql text) throws UnknownSyntaxException {
+        try (HeapMeter meter = new HeapMeter()) {
+            List<SqlToken> tokens = text.storedTokens();
+            meter.reserve((long) TREE_BYTES * tokens.size());
+            return new ParsedSql(text.sql(), tokens);
         } catch (HeapFullException e) {
             throw e;
         } catch (CorrosionException e) {
             throw new UnknownSyntaxException(String.valueOf(e.getMessage()));
+        } catch (StackOverflowError e) { // on a very small thread
+            throw new UnknownSyntaxException(UnknownSyntaxException.TOO_DEEP);
         }
     }
 
@@ -76,21 +71,20 @@ public final class ParsedSql {
     }
 
     public List<SqlToken> tokens(Node node) {
-        return tokens.subList(
-                tokensBefore(node.span().start()), tokensBefore(node.span().end()));
+        return tokens(node.span());
     }
 
-    private int tokensBefore(int offset) {
-        int low = 0;
-        int high = tokens.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (tokens.get(middle).start() < offset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+    public List<SqlToken> tokens(Span span) {
+        return tokens.subList(
+                Span.countBefore(tokens, SqlToken::start, span.start()),
+                Span.countBefore(tokens, SqlToken::start, span.end()));
+    }
+
+    /** Returns a span without the spaces and comments at its ends. */
+    public Span trimmed(Span span) {
+        List<SqlToken> within = tokens(span);
+        return within.isEmpty()
+                ? new Span(span.start(), span.start())
+                : new Span(within.get(0).start(), within.get(within.size() - 1).end());
     }
 }

@@ -150,9 +150,16 @@ final class QueryParser {
             rows = table();
         }
         From.Source source = source(ofSource, rows, in.alias());
-        Expr on = expressions.after("ON");
+        Expr on = isUpsert() ? null : expressions.after("ON");
         List<String> using = in.take("USING") ? in.names() : List.of();
         return new From.Item(in.since(start), join(joinWords), joinWords.contains("NATURAL"), source, on, using);
+    }
+
+    /** SQLite would take this for the condition of a join, and fail, unless the node gives the rows their ids. */
+    private boolean isUpsert() {
+        return in.is("ON")
+                && in.word(1).equals("CONFLICT")
+                && (in.word(2).equals("DO") || in.word(2).equals("("));
     }
 
     /** SQLite takes the words in any order, and LEFT RIGHT for FULL. */

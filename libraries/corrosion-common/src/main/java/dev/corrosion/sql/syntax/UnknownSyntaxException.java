@@ -5,7 +5,14 @@ public final class UnknownSyntaxException extends Exception {
 
     private static final long serialVersionUID = 1;
 
+    static final String TOO_DEEP = "it is nested too deeply";
+
     UnknownSyntaxException(String because) {
         super(because);
+    }
+
+    /** Returns whether SQLite may accept the text as a query or a write. */
+    public boolean isTooDeep() {
+        return TOO_DEEP.equals(getMessage());
     }
 }

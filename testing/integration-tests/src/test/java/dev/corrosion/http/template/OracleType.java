@@ -42,7 +42,7 @@ import org.jspecify.annotations.NullUnmarked;
  *
  * @param column the column of the node's table, which is named after its affinity
  * @param forH2 converts a value for H2, which has no type for some of them
- * @param warns whether comparisons may give other rows, with a warning
+ * @param refusesRanges whether its stored form has another order than its values
  */
 @NullUnmarked
 @SuppressWarnings("JavaUtilDate")
@@ -52,7 +52,7 @@ record OracleType(
         String h2Type,
         Function<Random, Object> values,
         UnaryOperator<Object> forH2,
-        boolean warns) {
+        boolean refusesRanges) {
 
     private static final String INSTANT = "TIMESTAMP(9) WITH TIME ZONE";
 
@@ -148,14 +148,14 @@ record OracleType(
                         .toOffsetTime()),
                 of(Duration.class, "text", "INTERVAL SECOND(9, 9)", r -> Duration.ofMillis(1L << r.nextInt(26))),
                 of(Period.class, "text", "INTERVAL MONTH", r -> Period.ofMonths(1 + r.nextInt(20)))
-                        .warning(),
+                        .withoutRanges(),
                 of(Year.class, "integer", "INTEGER", r -> Year.from(day(r))).inH2(year -> ((Year) year).getValue()),
                 of(Month.class, "text", "INTEGER", r -> day(r).getMonth())
                         .inH2(month -> ((Month) month).getValue())
-                        .warning(),
+                        .withoutRanges(),
                 of(DayOfWeek.class, "text", "INTEGER", r -> day(r).getDayOfWeek())
                         .inH2(day -> ((DayOfWeek) day).getValue())
-                        .warning(),
+                        .withoutRanges(),
                 text(Character.class, r -> pick(r, 'a', ' ', '1', '"', '[')),
                 text(YearMonth.class, r -> YearMonth.from(day(r))),
                 text(MonthDay.class, r -> MonthDay.from(day(r))),
@@ -180,11 +180,16 @@ record OracleType(
         return of(type, "text", "VARCHAR", values).inH2(Object::toString);
     }
 
-    private OracleType inH2(UnaryOperator<Object> conversion) {
-        return new OracleType(type, column, h2Type, values, conversion, warns);
+    /** Returns whether some SQL has no range or maximum that is refused with this type. */
+    boolean takes(String sql) {
+        return !refusesRanges || !sql.replace("<>", "!=").matches(".*([<>]|BETWEEN|max\\().*");
     }
 
-    private OracleType warning() {
+    private OracleType inH2(UnaryOperator<Object> conversion) {
+        return new OracleType(type, column, h2Type, values, conversion, refusesRanges);
+    }
+
+    private OracleType withoutRanges() {
         return new OracleType(type, column, h2Type, values, forH2, true);
     }
 

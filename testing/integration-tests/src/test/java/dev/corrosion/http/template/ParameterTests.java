@@ -22,7 +22,6 @@ import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
-import java.time.Period;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -469,10 +468,8 @@ class ParameterTests {
     void warnsOnceOfComparisonsThatMayBeWrong(CapturedOutput output) {
         record Case(String condition, Object value, String remedy) {}
         OffsetDateTime time = OffsetDateTime.parse("2026-03-01T14:01+02:00");
-        for (Case one : List.of(
-                new Case("text > ?", Period.ofDays(30), "INTEGER column"),
-                new Case("id = ?", List.of("a"), "IN (?)"),
-                new Case("text = ?", new Code("a"), "Converter"))) {
+        for (Case one :
+                List.of(new Case("id = ?", List.of("a"), "IN (?)"), new Case("text = ?", new Code("a"), "Converter"))) {
             String condition = one.condition() + " /* " + way + " */";
             ids(condition, one.value());
 

@@ -1,6 +1,7 @@
 package dev.corrosion.http.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.corrosion.Row;
@@ -182,19 +183,22 @@ class TemplateOracleTests {
                         + " ORDER BY id";
                 long choice = random.nextLong();
                 Map<String, Object> values = parameters(type, rows, new Random(choice), value -> value);
+                if (!type.takes(condition)) {
+                    readers(Integer.class).values().forEach(reader -> assertThatThrownBy(
+                                    () -> reader.apply(positional(sql, values)))
+                            .hasStackTraceContaining("a " + type.type().getSimpleName()));
+                    continue;
+                }
                 List<Integer> found = queryOnEachWay(sql, values);
                 List<Integer> expected = h2.sql(sql)
                         .params(parameters(type, rows, new Random(choice), type.forH2()))
                         .query(Integer.class)
                         .list();
 
-                if (log.getAll().contains(label)) {
-                    assertThat(type.warns()).as("a warning for " + sql).isTrue();
-                } else {
-                    assertThat(found)
-                            .as("seed %d: %s with %s over %s", seed, sql, values, rows)
-                            .isEqualTo(expected);
-                }
+                assertThat(log.getAll()).as("warnings").doesNotContain(label);
+                assertThat(found)
+                        .as("seed %d: %s with %s over %s", seed, sql, values, rows)
+                        .isEqualTo(expected);
             }
         }
     }
@@ -210,13 +214,12 @@ class TemplateOracleTests {
             EXPRESSIONS.forEach((plain, expressions) -> {
                 long choice = random.nextLong();
                 Map<String, Object> values = parameters(type, rows, new Random(choice), value -> value);
-                // H2 compares these types by another order, so the plain condition is the reference.
-                List<Integer> expected = (type.warns() ? ways.jdbc : h2)
-                        .sql(select(type, plain))
-                        .params(type.warns() ? values : parameters(type, rows, new Random(choice), type.forH2()))
+                List<Integer> expected = h2.sql(select(type, plain))
+                        .params(parameters(type, rows, new Random(choice), type.forH2()))
                         .query(Integer.class)
                         .list();
-                for (String expression : expressions) {
+                for (String expression :
+                        expressions.stream().filter(type::takes).toList()) {
                     Statement query = positional(select(type, expression), values);
                     readers(Integer.class)
                             .forEach((way, reader) -> checks.add(() -> assertThat(reader.apply(query))
@@ -238,7 +241,7 @@ class TemplateOracleTests {
             List<Object> rows = rows(type, random);
             insert(type, rows, value -> value);
             List<Executable> checks = new ArrayList<>();
-            for (Paging paging : PAGINGS) {
+            for (Paging paging : pagings(type)) {
                 String select = "SELECT id, # AS v FROM t WHERE # IS NOT NULL AND "
                         + (paging.unique() ? "id IN (SELECT min(id) FROM t GROUP BY #) AND " : "");
                 String sql = (select + "(%s) ORDER BY " + paging.order() + " LIMIT %d");
@@ -265,7 +268,7 @@ class TemplateOracleTests {
             Random random = new Random(Objects.hash(seed, type.toString()));
             List<Object> rows = rows(type, random);
             insert(type, rows, value -> value);
-            for (String filter : filters()) {
+            for (String filter : filters(type)) {
                 Map<String, Object> values = parameters(type, rows, random, value -> value);
                 List<Integer> expected = ways.jdbc
                         .sql(select(type, filter))
@@ -291,11 +294,11 @@ class TemplateOracleTests {
     @MethodSource("dev.corrosion.http.template.OracleType#all")
     void keepsTheIndexOfPlainSql(OracleType type) {
         List<String> queries = new ArrayList<>();
-        PAGINGS.forEach(paging -> queries.add(page(type, paging.next(), paging.order())));
+        pagings(type).forEach(paging -> queries.add(page(type, paging.next(), paging.order())));
         // The index of a TEXT column does not have decimals in the order of their values.
         if (type.type() != BigDecimal.class || !type.column().equals("v_text")) {
             for (String order : List.of("+id", "id", "#", "# DESC")) {
-                filters().forEach(filter -> queries.add(page(type, filter, order)));
+                filters(type).forEach(filter -> queries.add(page(type, filter, order)));
             }
         }
         for (long seed : Seeds.few("template", 1).toArray()) {
@@ -338,9 +341,14 @@ class TemplateOracleTests {
                 .block();
     }
 
-    private static List<String> filters() {
+    private static List<Paging> pagings(OracleType type) {
+        return type.refusesRanges() ? List.of() : PAGINGS;
+    }
+
+    private static List<String> filters(OracleType type) {
         return Stream.concat(Stream.of(CONDITIONS, FILTERS), EXPRESSIONS.values().stream())
                 .flatMap(List::stream)
+                .filter(type::takes)
                 .toList();
     }
 

@@ -1,7 +1,14 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.CachedSql;
+import dev.corrosion.sql.MissingSql;
+import dev.corrosion.sql.ParameterNumbers;
+import dev.corrosion.sql.SingleStatement;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.StatementRules;
+import dev.corrosion.sql.UnicodeText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,13 +18,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SQL text of a user that has passed the checks that do not depend on values. Recent ones are kept, since applications repeat
- * their statements, and parsing takes a third of the time of a small write. Immutable.
+ * SQL text of a user that has passed the checks that do not depend on values. Immutable.
  */
 final class StatementTemplate {
 
-    private static final RecentTexts<StatementTemplate, RuntimeException> RECENT =
-            new RecentTexts<>(StatementTemplate::parse);
+    private static final CachedSql.Reader<StatementTemplate, RuntimeException> READER = StatementTemplate::parse;
 
     private final String original;
     private final String sql;
@@ -39,10 +44,11 @@ final class StatementTemplate {
 
     /** Returns the template of this text, which must contain a single, permitted statement. */
     static StatementTemplate of(String sql) {
-        return RECENT.get(sql);
+        return CachedSql.of(sql).get(READER);
     }
 
-    private static StatementTemplate parse(String sql) {
+    private static StatementTemplate parse(CachedSql text) {
+        String sql = text.sql();
         List<SqlToken> tokens = SingleStatement.parse(sql).tokens();
         StatementRules.check(tokens);
         ParameterNumbers numbers = ParameterNumbers.ofStatement(tokens);

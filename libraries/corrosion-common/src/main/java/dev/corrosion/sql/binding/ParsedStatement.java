@@ -1,7 +1,8 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.SqlValues;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.internal.BoundedMap;
 import java.sql.Connection;
@@ -22,8 +22,9 @@ public final class GeneratedIds {
      * @param sql any statement
      */
     public String complete(Connection connection, String sql) throws SQLException {
-        if (sql.startsWith("UPDATE ") || sql.startsWith("DELETE ")) {
-            return sql; // frequent, and never completed: skip parsing them
+        String start = sql.stripLeading();
+        if (start.regionMatches(true, 0, "UPDATE", 0, 6) || start.regionMatches(true, 0, "DELETE", 0, 6)) {
+            return sql; // frequent, and never completed: a long one would be parsed at each call
         }
         String known = completed.get(sql);
         if (known != null) {

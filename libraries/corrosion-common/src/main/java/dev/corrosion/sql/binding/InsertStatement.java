@@ -1,8 +1,19 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
+import dev.corrosion.sql.CachedSql;
+import dev.corrosion.sql.Nesting;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.ParsedSql;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.UnknownSyntaxException;
+import dev.corrosion.sql.syntax.Write;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,76 +41,49 @@ public final class InsertStatement {
     private static final String NEW_ID =
             "iif(" + IS_CLUSTERED + " OR " + HAS_MEMBERS + ", random() & 9007199254740991, NULL)";
 
-    private final String sql;
-    private final List<SqlToken> tokens;
-
-    /** Index of the token VALUES, SELECT, WITH or DEFAULT. */
-    private final int source;
-
-    /** Index after the last token of the source of rows. */
-    private final int end;
-
-    /** Index of the parenthesis that opens the column list, or -1. */
-    private final int list;
-
-    private final List<String> names;
-
+    private final ParsedSql sql;
+    private final Write.Insert insert;
     private final List<Column> columns;
 
     private record Column(String name, boolean key, boolean integer, boolean generated) {}
 
-    private InsertStatement(
-            String sql,
-            List<SqlToken> tokens,
-            int list,
-            int source,
-            int end,
-            List<String> names,
-            List<Column> columns) {
+    private InsertStatement(ParsedSql sql, Write.Insert insert, List<Column> columns) {
         this.sql = sql;
-        this.tokens = tokens;
-        this.list = list;
-        this.source = source;
-        this.end = end;
-        this.names = names;
+        this.insert = insert;
         this.columns = columns;
     }
 
     /**
-     * Parses an INSERT or REPLACE statement.
+     * Reads an INSERT or REPLACE statement.
      *
-     * @return null if it is another statement, or the table does not exist
+     * @return null if it is another statement, its syntax is wrong, or the table does not exist
+     * @throws SQLException also if the statement is nested too deeply to be given the ids that its table may need
      */
-    public static @Nullable InsertStatement of(Connection connection, String sql) throws SQLException {
-        List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
-        int table = Nesting.find(tokens, 0, "INTO") + 1;
-        if (table + 1 < tokens.size() && tokens.get(table + 1).is(".")) {
-            table += 2;
+    public static @Nullable InsertStatement of(Connection connection, String text) throws SQLException {
+        List<SqlToken> tokens = CachedSql.of(text).tokens();
+        int into = Nesting.find(tokens, 0, "INTO");
+        if (into == tokens.size()) {
+            return null; // it needs no tree
         }
-        if (table + 1 >= tokens.size()) {
-            return null;
-        }
-        int next = table + (tokens.get(table + 1).is("AS") ? 3 : 1);
-        int list = next < tokens.size() && tokens.get(next).is("(") ? next : -1;
-        List<String> names = new ArrayList<>();
-        if (list >= 0) {
-            for (next++; next < tokens.size() && !tokens.get(next).is(")"); next++) {
-                if (!tokens.get(next).is(",")) {
-                    names.add(tokens.get(next).name());
-                }
+        try {
+            ParsedSql sql = ParsedSql.of(text);
+            if (sql.tree() instanceof Write.Insert insert && insert.target().rows() instanceof From.Table table) {
+                List<Column> columns = columns(connection, table.name());
+                return columns.isEmpty() ? null : new InsertStatement(sql, insert, columns);
             }
-            next++;
+        } catch (UnknownSyntaxException e) {
+            int table = into + (SqlToken.isAt(tokens, into + 2, ".") ? 3 : 1);
+            if (e.isTooDeep()
+                    && table < tokens.size()
+                    && idColumn(columns(connection, tokens.get(table).name())) != null) {
+                throw new SQLException(
+                        "the rows of this statement cannot get ids, since " + e.getMessage()
+                                + "; move some of its parts into WITH",
+                        "54001",
+                        e);
+            }
         }
-        if (next >= tokens.size()) {
-            return null;
-        }
-        List<Column> columns = columns(connection, tokens.get(table).name());
-        if (list < 0) {
-            columns.stream().filter(column -> !column.generated).forEach(column -> names.add(column.name));
-        }
-        return columns.isEmpty()
-                ? null
-                : new InsertStatement(sql, tokens, list, next, end(tokens, next), names, columns);
+        return null;
     }
 
     /** Records that this node is part of a cluster, or is meant to be. */
@@ -119,15 +103,6 @@ public final class InsertStatement {
 
     private static boolean holds(Connection connection, String condition) throws SQLException {
         return PlainSql.number(connection, "SELECT " + condition) != 0;
-    }
-
-    private static int end(List<SqlToken> tokens, int from) {
-        return Nesting.find(tokens, from, i -> {
-            SqlToken token = tokens.get(i);
-            boolean conflict =
-                    token.is("ON") && i + 1 < tokens.size() && tokens.get(i + 1).is("CONFLICT");
-            return conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICOLON;
-        });
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
@@ -150,6 +125,10 @@ public final class InsertStatement {
 
     /** Returns the column that SQLite fills if the statement does not: a primary key of one INTEGER column. */
     public @Nullable String idColumn() {
+        return idColumn(columns);
+    }
+
+    private static @Nullable String idColumn(List<Column> columns) {
         List<Column> key = columns.stream().filter(Column::key).toList();
         return key.size() == 1 && key.get(0).integer ? key.get(0).name : null;
     }
@@ -165,33 +144,38 @@ public final class InsertStatement {
 
     /** Returns whether the statement has a RETURNING clause. */
     public boolean hasReturning() {
-        return tokens.subList(end, tokens.size()).stream().anyMatch(token -> token.is("RETURNING"));
+        return !insert.returning().isEmpty();
     }
 
     /** Returns the statement, completed so that each row without an id gets one. */
     public String withGeneratedIds() {
         String id = idColumn();
+        List<String> names = insert.columns().isEmpty()
+                ? columns.stream()
+                        .filter(column -> !column.generated)
+                        .map(Column::name)
+                        .toList()
+                : insert.columns();
         if (id == null || names.stream().anyMatch(InsertStatement::isRowid)) {
-            return sql;
+            return sql.text();
         }
-        int position = 0;
-        while (position < names.size() && !SqlNames.same(names.get(position), id)) {
-            position++;
+        String head = sql.text().substring(0, insert.target().span().end());
+        Select rows = insert.rows();
+        if (rows == null) {
+            List<SqlToken> tokens = sql.tokens(insert);
+            String rest = sql.text()
+                    .substring(tokens.get(Nesting.find(tokens, 0, "VALUES")).end());
+            return head + " (" + SqlNames.quote(id) + ") VALUES (" + NEW_ID + ")" + rest;
         }
-        String rest = end < tokens.size() ? " " + sql.substring(tokens.get(end).start()) : "";
-        String head = sql.substring(0, tokens.get(list < 0 ? source : list).start());
-        boolean listsId = position < names.size();
+        int position = names.stream().map(SqlNames::lower).toList().indexOf(SqlNames.lower(id));
         String listed = names.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
-        String columnList = "(" + listed + (listsId ? "" : (names.isEmpty() ? "" : ", ") + SqlNames.quote(id)) + ") ";
-        if (tokens.get(source).is("DEFAULT")) {
-            return head + "(" + SqlNames.quote(id) + ") VALUES (" + NEW_ID + ")" + rest;
+        String columnList = " (" + listed + (position < 0 ? ", " + SqlNames.quote(id) : "") + ") ";
+        String rest = " " + sql.text().substring(rows.span().end());
+        if (rows.terms().get(0) instanceof Select.Values values && values.span().equals(rows.span())) {
+            return head + columnList + values(values, position) + rest;
         }
-        if (tokens.get(source).is("VALUES")) {
-            return head + columnList + values(listsId ? position : -1) + rest;
-        }
-        String query =
-                sql.substring(tokens.get(source).start(), tokens.get(end - 1).end());
-        if (!listsId) {
+        String query = sql.text(rows);
+        if (position < 0) {
             return head + columnList + "SELECT *, " + NEW_ID + " FROM (" + query + ") WHERE true" + rest;
         }
         String selected = names.stream()
@@ -212,27 +196,22 @@ public final class InsertStatement {
      *
      * @param position position of the id in each row, or -1 to append it
      */
-    private String values(int position) {
+    private String values(Select.Values values, int position) {
         StringBuilder text = new StringBuilder();
-        int copied = tokens.get(source).start();
-        int open = Nesting.find(tokens, source, "(");
-        int close;
-        while ((close = Nesting.closing(tokens, open)) < end) {
+        int copied = values.span().start();
+        for (Expr.Parentheses row : values.rows()) {
+            Expr id =
+                    position >= 0 && position < row.items().size() ? row.items().get(position) : null;
             if (position < 0) {
-                text.append(sql, copied, tokens.get(close).start()).append(", " + NEW_ID);
-                copied = tokens.get(close).start();
-            } else {
-                List<List<SqlToken>> row = Nesting.items(tokens, open);
-                List<SqlToken> id = position < row.size() ? row.get(position) : List.of();
-                boolean literal = id.size() == 1 && id.get(0).kind() == SqlToken.Kind.NUMBER;
-                if (!id.isEmpty() && !literal) {
-                    text.append(sql, copied, id.get(0).start());
-                    text.append("coalesce(").append(SqlToken.span(sql, id)).append(", " + NEW_ID + ")");
-                    copied = id.get(id.size() - 1).end();
-                }
+                text.append(sql.text(), copied, row.span().end() - 1).append(", " + NEW_ID + ")");
+                copied = row.span().end();
+            } else if (id != null
+                    && !(id instanceof Expr.Literal literal && literal.kind() == Expr.Literal.Kind.NUMBER)) {
+                text.append(sql.text(), copied, id.span().start());
+                text.append("coalesce(").append(sql.text(id)).append(", " + NEW_ID + ")");
+                copied = id.span().end();
             }
-            open = Nesting.find(tokens, close + 1, "(");
         }
-        return text.append(sql, copied, tokens.get(end - 1).end()).toString();
+        return text.append(sql.text(), copied, values.span().end()).toString();
     }
 }

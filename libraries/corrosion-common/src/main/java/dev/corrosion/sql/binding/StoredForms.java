@@ -1,11 +1,15 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
+import dev.corrosion.sql.SqlValues;
 import dev.corrosion.values.internal.TimeForms.Stamp;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.time.DayOfWeek;
+import java.time.Month;
+import java.time.Period;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.util.TimeZone;
@@ -31,6 +35,18 @@ final class StoredForms {
                 || value instanceof TemporalAmount
                 || value instanceof TimeZone
                 || value instanceof Charset;
+    }
+
+    /** Refuses a value whose stored text has another order than the value. */
+    static void requireOrder(@Nullable Object value) {
+        if (value instanceof Period) {
+            throw new IllegalArgumentException("a Period has no order, and as text P9D is more than P1M;"
+                    + " store and pass its days or months as a number");
+        }
+        if (value instanceof Month || value instanceof DayOfWeek) {
+            throw new IllegalArgumentException("a " + value.getClass().getSimpleName() + " is stored as its name, which"
+                    + " has another order; write column IN (?) with the wanted values, or store and pass getValue()");
+        }
     }
 
     /** Returns another form in which rows may have this value; null if there is none. */

@@ -1,12 +1,19 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.Statement;
-import dev.corrosion.sql.Operands.Span;
-import dev.corrosion.sql.ParameterUses.Comparison;
-import dev.corrosion.sql.ParameterUses.Condition;
-import dev.corrosion.sql.ParameterUses.InList;
-import dev.corrosion.sql.ValuePath.Place;
-import dev.corrosion.sql.ValuePath.Use;
+import dev.corrosion.sql.DecimalType;
+import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.StoredTimes;
+import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.binding.Place.Trait;
+import dev.corrosion.sql.binding.Place.Use;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.ParsedSql;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
+import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
@@ -25,13 +32,12 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Binds the values of one statement, so that a parameter is compared by its value, in whichever form a row has that. What
- * is said of {@code ?} here also holds for an expression that passes its value on; see {@link ValuePath}.
+ * is said of {@code ?} here also holds for an expression that passes its value on; see {@link Place}.
  *
  * <ul>
  *   <li>{@code IN (?)} gets a parameter for each element of a list.
@@ -48,7 +54,6 @@ final class Binding {
     /** In a longer list, a time is looked for only in its own two forms, so that it counts as two values at most. */
     private static final int SHORT_LIST = 1000;
 
-    private static final Set<Use> COMPARED = Set.of(Use.EQUALITY, Use.RANGE, Use.LISTED);
     private static final Comparator<@Nullable Object> VALUE_ORDER = Comparator.nullsFirst(Binding::compare);
 
     /** The form in which an operand gets the values of its parameters. */
@@ -60,12 +65,11 @@ final class Binding {
     }
 
     private final ParameterValues conversion;
-    private final String sql;
+    private final ParsedSql sql;
     private final String original;
     private final List<String> names;
     private final boolean binaryUuids;
     private final ParameterUses uses;
-    private final Operands tokens;
 
     private final List<@Nullable Object> given = new ArrayList<>();
     private final List<@Nullable Object> bound = new ArrayList<>();
@@ -79,9 +83,6 @@ final class Binding {
     /** The text that a time gets in an operand whose form is not the usual one. */
     private Function<Object, String> timeForm = TimeForms::sortable;
 
-    /** See {@link ResultLabels}. */
-    private Map<Integer, String> labels = Map.of();
-
     private boolean rewritten;
     private int depth;
 
@@ -92,14 +93,13 @@ final class Binding {
      * @param original the text as the user wrote it, for messages
      * @param names names of the parameters, for messages; empty if they have none
      */
-    Binding(ParameterValues conversion, String sql, String original, List<String> names, boolean binaryUuids) {
+    Binding(ParameterValues conversion, ParameterUses uses, String original, List<String> names, boolean binaryUuids) {
         this.conversion = conversion;
-        this.sql = sql;
+        this.sql = uses.sql();
         this.original = original;
         this.names = names;
         this.binaryUuids = binaryUuids;
-        this.uses = ParameterUses.of(sql);
-        this.tokens = uses.tokens();
+        this.uses = uses;
         this.pages = new Pages(this, uses);
     }
 
@@ -112,12 +112,7 @@ final class Binding {
             for (current = 1; current <= values.size(); current++) {
                 given.add(conversion.plain(values.get(current - 1)));
             }
-            if (given.stream()
-                    .anyMatch(value ->
-                            value instanceof BigDecimal || value instanceof LocalDate || TimeForms.isTime(value))) {
-                labels = ResultLabels.of(sql, uses);
-            }
-            String text = copy(new Span(0, tokens.size() - 1));
+            String text = statement();
             if (rewritten) {
                 return new Statement(text, bound, Map.of());
             }
@@ -129,67 +124,96 @@ final class Binding {
             Integer now = renumbered.get(number);
             byGivenNumber.add(now == null ? null : bound.get(now - 1));
         }
-        return new Statement(sql, byGivenNumber, Map.of());
+        return new Statement(sql.text(), byGivenNumber, Map.of());
     }
 
-    String copy(Span span) {
-        return copy(span, Form.USUAL);
+    /** SQLite names a result column without an alias after its SQL, so a column whose SQL may change gets its name as an alias. */
+    private String statement() {
+        StringBuilder text = new StringBuilder();
+        Span all = sql.trimmed(new Span(0, sql.text().length()));
+        int copied = all.start();
+        if (given.stream().anyMatch(value -> value instanceof BigDecimal || isDateOrTime(value))) {
+            for (Select.Result result : uses.unnamedResults()) {
+                text.append(copy(new Span(copied, result.span().end()), Form.USUAL));
+                text.append(" AS ").append(SqlNames.quote(sql.text(result))).append(' ');
+                copied = result.span().end();
+            }
+        }
+        return text.append(copy(new Span(copied, all.end()), Form.USUAL)).toString();
+    }
+
+    private static boolean isDateOrTime(@Nullable Object value) {
+        return value instanceof LocalDate || TimeForms.isTime(value);
+    }
+
+    /** Copies the tokens between two offsets. */
+    String copy(int start, int end) {
+        return copy(sql.trimmed(new Span(start, end)), Form.USUAL);
+    }
+
+    String copy(Expr expression) {
+        return copy(expression, Form.USUAL);
     }
 
     /** Copies an operand whose times get this form. */
-    String copy(Span span, Function<Object, String> form) {
+    String copy(Expr operand, Function<Object, String> form) {
         Function<Object, String> outer = timeForm;
         timeForm = form;
-        String text = copy(span, Form.FIRST);
+        String text = copy(operand, Form.FIRST);
         timeForm = outer;
         return text;
     }
 
-    String copy(Span span, Form form) {
+    String copy(Expr operand, Form form) {
+        return copy(operand.span(), form);
+    }
+
+    private String copy(Span span, Form form) {
         if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("its condition is nested in more than " + MAX_DEPTH + " others");
         }
         StringBuilder text = new StringBuilder();
-        int copied = tokens.token(span.first()).start();
-        for (int i = span.first(); i <= span.last(); i++) {
-            int start = tokens.token(i).start();
-            Condition condition = uses.condition(i);
-            InList list = uses.list(i);
-            Span decimal = i == span.first() && form != Form.USUAL ? null : comparedDecimal(i);
-            String replacement;
-            if (condition != null && condition.last() <= span.last() && needsRewrite(condition)) {
-                replacement = condition(condition);
-                i = condition.last();
-            } else if (list != null && tokens.partner(list.open()) <= span.last() && needsRewrite(list)) {
-                replacement = in(list);
-                i = tokens.partner(list.open());
-            } else if (decimal != null && decimal.last() <= span.last()) {
-                rewritten = true;
-                replacement = " " + numeric(copy(decimal, Form.FIRST));
-                i = decimal.last();
-            } else if (uses.number(i) > 0) {
-                replacement = parameter(i, uses.place(i).operand().equals(span) ? form : Form.USUAL);
-            } else if (depth == 1 && labels.containsKey(i)) {
-                replacement = tokens.token(i).text();
-            } else {
-                continue;
+        int copied = span.start();
+        for (Expr part : uses.within(span)) {
+            boolean remains = part.span().start() >= copied && span.contains(part.span());
+            String replacement = remains ? replacement(part, span, form) : null;
+            if (replacement != null) {
+                text.append(sql.text(), copied, part.span().start()).append(replacement);
+                copied = part.span().end();
             }
-            text.append(sql, copied, start).append(replacement).append(depth == 1 ? labels.getOrDefault(i, "") : "");
-            copied = tokens.token(i).end();
         }
         depth--;
-        return text.append(sql, copied, tokens.token(span.last()).end()).toString();
+        return text.append(sql.text(), copied, span.end()).toString();
     }
 
-    /** Returns the operand that begins with this token, if it is compared and has a decimal. */
-    private @Nullable Span comparedDecimal(int token) {
-        for (int parameter : uses.parameters(token)) {
-            Place place = uses.place(parameter);
-            if (value(uses.number(parameter)) instanceof BigDecimal && COMPARED.contains(place.use())) {
-                return place.operand();
+    /** Returns the SQL for a part of what is being copied; null if only its own parts change. */
+    private @Nullable String replacement(Expr part, Span whole, Form form) {
+        List<Comparison> comparisons = uses.comparisons(part);
+        for (Comparison one : comparisons) {
+            if (needsRewrite(one) || needsRewrite(one.reversed())) {
+                return condition(comparisons, part instanceof Expr.Between range && range.negated());
             }
         }
-        return null;
+        if (part instanceof Expr.In in && in.members() instanceof Expr.Parentheses list && needsRewrite(list)) {
+            return in(in, list);
+        }
+        if ((form == Form.USUAL || !part.span().equals(whole)) && isComparedDecimal(part)) {
+            rewritten = true;
+            return " " + numeric(copy(part, Form.FIRST));
+        }
+        return part instanceof Expr.Parameter parameter
+                ? parameter(parameter, whole.equals(uses.place(parameter).operand()) ? form : Form.USUAL)
+                : null;
+    }
+
+    private boolean isComparedDecimal(Expr operand) {
+        for (Expr.Parameter parameter : uses.parameters(operand)) {
+            Place place = uses.place(parameter);
+            if (given(parameter) instanceof BigDecimal && (place.isCompared() || place.use() == Use.LISTED)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String numeric(String operand) {
@@ -201,17 +225,19 @@ final class Binding {
         return operand + " = " + numeric(operand);
     }
 
-    private String parameter(int token, Form form) {
-        int number = uses.number(token);
-        Place place = uses.place(token);
-        Object value = value(number);
-        Use use = place.calculated() ? Use.OTHER : place.use();
-        if (value instanceof BigDecimal decimal && (place.calculated() || use == Use.COLUMN)) {
-            rewritten = true;
-            return DecimalParameter.of(decimal, place, tokens, this::add);
+    private String parameter(Expr.Parameter parameter, Form form) {
+        Place place = uses.place(parameter);
+        Object value = given(parameter);
+        boolean calculated = place.is(Trait.CALCULATED);
+        Use use = calculated ? Use.OTHER : place.use();
+        if (value instanceof BigDecimal decimal && (calculated || use == Use.COLUMN)) {
+            return decimal(decimal, calculated);
         }
-        if (place.arithmetic() && value != null && (value instanceof LocalDate || TimeForms.isTime(value))) {
+        if (place.is(Trait.ARITHMETIC) && value != null && isDateOrTime(value)) {
             throw new IllegalArgumentException(TimeSql.noNumber(value));
+        }
+        if (place.use() == Use.RANGE || place.is(Trait.ORDERED)) {
+            StoredForms.requireOrder(value);
         }
         if (value != null && TimeForms.isTime(value)) {
             rewritten = true;
@@ -220,59 +246,67 @@ final class Binding {
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));
         }
-        if (value instanceof LocalDate day && form == Form.USUAL && (use == Use.RANGE || use == Use.EQUALITY)) {
+        if (value instanceof LocalDate day && form == Form.USUAL && !calculated && place.isCompared()) {
             rewritten = true;
             return "coalesce(" + shared(day.toString()) + ", " + TimeSql.DATE + ")";
         }
         boolean isList = value != null
                 && (value instanceof Collection || value.getClass().isArray());
-        Object second = form == Form.SECOND && !place.calculated() ? second(value) : null;
-        Object stored = second == null ? stored(value, isList && place.withinIn() ? Use.OTHER : use) : second;
-        if (isList && place.withinIn() && stored instanceof String) {
+        boolean listWithinIn = isList && place.is(Trait.WITHIN_IN);
+        Object second = form == Form.SECOND && !calculated ? second(value) : null;
+        Object stored = second == null ? stored(value, listWithinIn ? Use.OTHER : use) : second;
+        if (listWithinIn && stored instanceof String) {
             throw new IllegalArgumentException(
                     "a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
         }
         String sortable = value != null && !ParameterValues.isStandard(value) && stored instanceof String json
-                ? JsonTimes.sortable(conversion, tokens, token, value, json)
+                ? JsonTimes.sortable(conversion, place, value, json)
                 : null;
         if (sortable != null) {
             rewritten = true;
             return binaryUuids ? TimeSql.writtenJson(add(stored), add(sortable)) : add(sortable);
         }
-        Integer known = renumbered.putIfAbsent(number, bound.size() + 1);
+        Integer known = renumbered.putIfAbsent(parameter.number(), bound.size() + 1);
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);
         rewritten |= known != null && !same;
         return same ? "?" + known : add(stored);
     }
 
-    private @Nullable Object value(int number) {
-        if (number > given.size()) {
+    /** Returns SQL from which the node learns that the value is a decimal, and all its digits. */
+    private String decimal(BigDecimal decimal, boolean calculated) {
+        rewritten = true;
+        Object number = SqlValues.stored(decimal);
+        String digits = StoredForms.digits(decimal);
+        String parameter = add(digits == null ? number : digits);
+        boolean stores = sql.tree() instanceof Write.Insert || sql.tree() instanceof Write.Update;
+        if (!calculated && !Decimals.isKept(decimal) && stores) {
+            return parameter; // a column of a subquery keeps the digits only as a text
+        }
+        return " CAST(" + parameter + " AS " + (number instanceof Long ? "NUMERIC" : DecimalType.OF_PARAMETER) + ")";
+    }
+
+    private @Nullable Object given(Expr.Parameter parameter) {
+        if (parameter.number() > given.size()) {
             return null;
         }
-        current = number;
-        return given.get(number - 1);
+        current = parameter.number();
+        return given.get(current - 1);
     }
 
     /** Returns the value that an operand gets from its parameters. Of several, it takes one that has several forms. */
-    @Nullable Object value(Span operand) {
+    @Nullable Object value(Expr operand) {
         Object found = null;
-        for (int parameter : uses.parameters(operand.first())) {
-            Place place = uses.place(parameter);
-            Object value = value(uses.number(parameter));
-            if (place.operand().equals(operand)
-                    && (!place.calculated()
-                            || value instanceof BigDecimal
-                            || TimeForms.isTime(value)
-                            || ParameterValues.isSimple(value))
-                    && (found == null || second(value) != null || TimeForms.isTime(value))) {
+        for (Expr.Parameter parameter : uses.parameters(operand)) {
+            Object value = given(parameter);
+            boolean arrives = !uses.place(parameter).is(Trait.CALCULATED)
+                    || value instanceof BigDecimal
+                    || TimeForms.isTime(value)
+                    || ParameterValues.isSimple(value);
+            if (arrives && (found == null || second(value) != null || TimeForms.isTime(value))) {
                 found = value;
             }
         }
         return found;
-    }
-
-    private boolean needsRewrite(Condition condition) {
-        return condition.comparisons().stream().anyMatch(one -> needsRewrite(one) || needsRewrite(one.reversed()));
     }
 
     /** Looks at the right operand. */
@@ -286,26 +320,37 @@ final class Binding {
 
     /** Only the node knows in which zone the present is meant. */
     private boolean hasTime(Comparison comparison) {
-        List<Span> row = tokens.columns(comparison.right());
-        return row.stream().map(this::value).anyMatch(TimeForms::isTime)
-                && row.size() == tokens.columns(comparison.left()).size()
-                && !(binaryUuids && tokens.is(tokens.bare(comparison.left()).first(), "CURRENT_TIMESTAMP"));
+        List<Expr> left = comparison.left().row();
+        return hasTime(comparison.right())
+                && comparison.right().row().size() == left.size()
+                && !(binaryUuids
+                        && left.get(0).bare() instanceof Expr.CurrentTime now
+                        && now.keyword().equals("CURRENT_TIMESTAMP"));
     }
 
-    private boolean isOptionalDecimal(Span operand) {
+    private boolean hasTime(Expr operand) {
+        return operand.row().stream().map(this::value).anyMatch(TimeForms::isTime);
+    }
+
+    private boolean isOptionalDecimal(Expr operand) {
         return value(operand) instanceof BigDecimal
-                && uses.parameters(operand.first()).stream()
-                        .map(uses::place)
-                        .allMatch(place -> !place.operand().equals(operand) || place.optional())
-                && IntStream.rangeClosed(operand.first(), operand.last()).anyMatch(this::mayBeText);
+                && uses.parameters(operand).stream().map(uses::place).allMatch(place -> place.is(Trait.OPTIONAL))
+                && !operand.all(Expr.class).stream().allMatch(this::isNumeric);
     }
 
-    private boolean mayBeText(int token) {
-        if (uses.number(token) == 0) {
-            return !ValuePath.isNumeric(tokens, token);
+    /** Returns whether an expression brings no text into its operand, unless its parts do. */
+    private boolean isNumeric(Expr part) {
+        if (part instanceof Expr.Parameter parameter) {
+            Object value = given(parameter);
+            return value == null || value instanceof Number || value instanceof Boolean;
+        } else if (part instanceof Expr.Literal literal) {
+            return literal.kind() == Expr.Literal.Kind.NULL || literal.kind() == Expr.Literal.Kind.NUMBER;
+        } else if (part instanceof Expr.Binary binary) {
+            return binary.operator().isArithmetic() || Chains.isTest(binary);
+        } else if (part instanceof Expr.Call call) {
+            return ParameterUses.passesValues(call);
         }
-        Object value = value(uses.number(token));
-        return !(value == null || value instanceof Number || value instanceof Boolean);
+        return part instanceof Expr.Parentheses || part instanceof Expr.Case || part instanceof Expr.Unary;
     }
 
     boolean needsTwoForms(@Nullable Object value) {
@@ -313,25 +358,24 @@ final class Binding {
         return value instanceof BigDecimal decimal ? !Writers.isExact(decimal) : second(value) != null;
     }
 
-    private boolean needsRewrite(InList list) {
-        for (Span item : list.items()) {
+    private boolean needsRewrite(Expr.Parentheses list) {
+        for (Expr item : list.items()) {
             Object value = value(item);
-            boolean several = uses.number(item) > 0 && !ParameterValues.isStandard(value);
-            boolean time = tokens.columns(item).stream().map(this::value).anyMatch(TimeForms::isTime);
-            if (several || time || value instanceof BigDecimal || second(value) != null) {
+            boolean several = item.bare() instanceof Expr.Parameter && !ParameterValues.isStandard(value);
+            if (several || hasTime(item) || value instanceof BigDecimal || second(value) != null) {
                 return true;
             }
         }
         return false;
     }
 
-    private String condition(Condition condition) {
+    private String condition(List<Comparison> comparisons, boolean negated) {
         rewritten = true;
         StringJoiner text = new StringJoiner(" AND ", "(", ")");
-        for (Comparison one : condition.comparisons()) {
+        for (Comparison one : comparisons) {
             text.add(comparison(needsRewrite(one) || !needsRewrite(one.reversed()) ? one : one.reversed()));
         }
-        return condition.negated() ? "(NOT " + text + ")" : text.toString();
+        return negated ? "(NOT " + text + ")" : text.toString();
     }
 
     private String comparison(Comparison comparison) {
@@ -341,7 +385,7 @@ final class Binding {
         String operator = comparison.operator();
         Object value = value(comparison.right());
         if (hasTime(comparison)) {
-            return value == null || tokens.columns(comparison.right()).size() > 1
+            return value == null || comparison.right().row().size() > 1
                     ? ofRows(comparison)
                     : TimeSql.compare(copy(comparison.left()), operator, value, form -> copy(comparison.right(), form));
         }
@@ -366,41 +410,37 @@ final class Binding {
 
     /** Takes a comparison of row values apart. */
     private String ofRows(Comparison rows) {
-        List<Span> left = tokens.columns(rows.left());
-        List<Span> right = tokens.columns(rows.right());
         String direction = rows.operator().substring(0, 1);
-        int last = left.size() - 1;
-        String text = comparison(new Comparison(left.get(last), rows.operator(), right.get(last)));
+        int last = rows.left().row().size() - 1;
+        String text = comparison(rows.ofItems(last, rows.operator()));
         for (int i = last - 1; i >= 0; i--) {
             String operator = rows.isRange() ? direction + "=" : rows.operator();
-            String first = comparison(new Comparison(left.get(i), operator, right.get(i)));
+            String first = comparison(rows.ofItems(i, operator));
             text = rows.isRange()
-                    ? first + " AND (" + comparison(new Comparison(left.get(i), direction, right.get(i))) + " OR "
-                            + text + ")"
+                    ? first + " AND (" + comparison(rows.ofItems(i, direction)) + " OR " + text + ")"
                     : "(" + first + (direction.equals("=") ? " AND " : " OR ") + text + ")";
         }
         return text;
     }
 
-    private String in(InList list) {
+    private String in(Expr.In in, Expr.Parentheses list) {
         rewritten = true;
-        Span operand = list.left();
-        if (operand == null) {
-            return items(list, true);
-        }
-        String left = copy(operand);
-        if (list.width() > 1 || !hasOnlyExactDecimals(list)) {
-            int end = tokens.token(operand.last()).end();
-            return left + sql.substring(end, tokens.token(list.open()).start()) + items(list, true);
+        String left = copy(in.value());
+        int width = in.value().row().size();
+        if (width > 1 || !Chains.isPlain(in.value()) || !hasOnlyExactDecimals(list)) {
+            String keywords =
+                    sql.text().substring(in.value().span().end(), list.span().start());
+            return left + keywords + items(list, width, true);
         }
         // A list ignores a CAST of its items, so texts that are numbers are cast instead. No number is at least '',
         // and with the hint SQLite knows that, and searches the index of a numeric column.
-        return (list.negated() ? "(NOT (" : "((") + left + " IN " + items(list, false) + " OR likelihood(" + left
-                + " >= '', 0.0) AND " + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, false) + "))";
+        return (in.negated() ? "(NOT (" : "((") + left + " IN " + items(list, 1, false) + " OR likelihood(" + left
+                + " >= '', 0.0) AND " + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, 1, false)
+                + "))";
     }
 
     /** Returns whether the list has decimals, and SQLite has a number for each of them. */
-    private boolean hasOnlyExactDecimals(InList list) {
+    private boolean hasOnlyExactDecimals(Expr.Parentheses list) {
         List<BigDecimal> decimals = list.items().stream()
                 .flatMap(item -> values(item).stream())
                 .filter(BigDecimal.class::isInstance)
@@ -410,9 +450,10 @@ final class Binding {
     }
 
     /** Returns the values for which an item of an IN stands. */
-    private List<@Nullable Object> values(Span item) {
+    private List<@Nullable Object> values(Expr item) {
         Object value = value(item);
-        List<@Nullable Object> elements = uses.number(item) == 0 ? null : ParameterValues.elements(value);
+        List<@Nullable Object> elements =
+                item.bare() instanceof Expr.Parameter ? ParameterValues.elements(value) : null;
         if (elements == null) {
             return Collections.singletonList(value);
         }
@@ -421,20 +462,19 @@ final class Binding {
     }
 
     /** Sorts the values, since the order of a Set differs between processes, and a durable query must stay the same. */
-    private String items(InList list, boolean bothForms) {
+    private String items(Expr.Parentheses list, int width, boolean bothForms) {
         StringJoiner text = new StringJoiner(",", "(", ")");
         Set<@Nullable Object[]> rows = new TreeSet<>((one, other) -> Arrays.compare(one, other, VALUE_ORDER));
-        for (Span item : list.items()) {
-            if (uses.number(item) > 0) {
+        for (Expr item : list.items()) {
+            if (item.bare() instanceof Expr.Parameter) {
                 List<@Nullable Object> elements = values(item);
-                boolean brief = elements.size() * list.width() * list.items().size() > SHORT_LIST;
-                elements.forEach(element -> addRows(rows, element, list.width(), bothForms, brief));
+                boolean brief = elements.size() * width * list.items().size() > SHORT_LIST;
+                elements.forEach(element -> addRows(rows, element, width, bothForms, brief));
                 continue;
             }
-            List<Span> columns = tokens.columns(item);
-            if (columns.stream().map(this::value).anyMatch(TimeForms::isTime)) {
-                List<List<String>> forms = columns.stream()
-                        .map(column -> forms(column, list.items().size() * list.width() > SHORT_LIST))
+            if (hasTime(item)) {
+                List<List<String>> forms = item.row().stream()
+                        .map(column -> forms(column, list.items().size() * width > SHORT_LIST))
                         .toList();
                 combinations(forms).forEach(row -> text.add("(" + String.join(",", row) + ")"));
                 continue;
@@ -454,7 +494,7 @@ final class Binding {
     }
 
     /** Returns an operand in each form of its time. */
-    private List<String> forms(Span operand, boolean brief) {
+    private List<String> forms(Expr operand, boolean brief) {
         Object value = value(operand);
         return value == null || !TimeForms.isTime(value)
                 ? List.of(copy(operand))
@@ -502,7 +542,7 @@ final class Binding {
     private @Nullable Object stored(@Nullable Object value, Use use) {
         String digits = use == Use.STORED && value instanceof BigDecimal decimal ? StoredForms.digits(decimal) : null;
         Object stored = digits == null ? conversion.stored(value) : digits;
-        if (value != null && !(value instanceof String) && stored instanceof String text) {
+        if (value != null && !ParameterValues.isStandard(value) && stored instanceof String text) {
             BindingWarnings.check(original, name(), value, text, use);
         }
         return stored;

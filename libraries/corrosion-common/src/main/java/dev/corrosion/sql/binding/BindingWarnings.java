@@ -1,17 +1,14 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Texts;
-import dev.corrosion.sql.ValuePath.Use;
-import java.time.DayOfWeek;
-import java.time.Month;
-import java.time.Period;
+import dev.corrosion.sql.binding.Place.Use;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Warns once for each statement whose result may be wrong, since SQLite compares the stored form of a value. */
+/** Warns once for each statement whose result may be wrong, since SQLite compares the JSON of a value. */
 final class BindingWarnings {
 
     private static final NodeLog log = new NodeLog(ParameterBinder.class);
@@ -25,7 +22,7 @@ final class BindingWarnings {
     private BindingWarnings() {}
 
     static void check(String sql, String parameter, Object value, String stored, Use use) {
-        String problem = use == Use.OTHER || use == Use.COLUMN ? null : problem(value, stored, use);
+        String problem = use == Use.OTHER || use == Use.COLUMN ? null : problem(stored, use);
         if (problem != null && WARNED.size() < MAX_WARNINGS && WARNED.add(Objects.hash(sql, problem))) {
             log.warn(
                     "Parameter {} ({}) {}. Statement: {}",
@@ -36,24 +33,7 @@ final class BindingWarnings {
         }
     }
 
-    private static @Nullable String problem(Object value, String stored, Use use) {
-        if (!ParameterValues.isStandard(value)) {
-            return jsonProblem(stored, use);
-        }
-        return use == Use.RANGE ? orderProblem(value) : null;
-    }
-
-    private static @Nullable String orderProblem(Object value) {
-        if (value instanceof Period) {
-            return "is compared as text, by which P9D is more than P1M. Store its days in an INTEGER column";
-        }
-        if (value instanceof Month || value instanceof DayOfWeek) {
-            return "is compared by its name. Write column IN (?) with the wanted values, or store and pass getValue()";
-        }
-        return null;
-    }
-
-    private static @Nullable String jsonProblem(String stored, Use use) {
+    private static @Nullable String problem(String stored, Use use) {
         if (stored.startsWith("\"")) {
             return "is a JSON string with quotes, so it differs from the same text without them. Pass a String, or"
                     + " declare a Converter in CorrosionConversions. To keep the quotes, write json(?)";

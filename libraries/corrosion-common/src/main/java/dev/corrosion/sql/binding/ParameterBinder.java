@@ -1,10 +1,16 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.sql.CachedSql;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.SqliteMessages;
+import dev.corrosion.sql.syntax.UnknownSyntaxException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,14 +68,48 @@ public final class ParameterBinder {
         }
         StatementTemplate template = StatementTemplate.of(statement.sql());
         ParsedStatement parsed = template.with(statement);
-        Statement bound =
-                new Binding(values, parsed.sql(), statement.sql(), template.names(), binaryUuids).of(parsed.values());
+        Statement bound = bind(parsed.sql(), parsed.values(), statement.sql(), template.names(), binaryUuids);
         return bound.sql().equals(parsed.sql()) ? template.statement(bound.parameters()) : bound;
     }
 
     /** Binds values by the indexes that SQLite gives to the parameters, as JDBC does. A missing value is NULL. */
     public Statement bindByIndex(String sql, List<@Nullable Object> parameters) {
-        return new Binding(values, sql, sql, List.of(), true).of(parameters);
+        return bind(sql, parameters, sql, List.of(), true);
+    }
+
+    private Statement bind(
+            String sql, List<@Nullable Object> given, String original, List<String> names, boolean binaryUuids) {
+        try {
+            return new Binding(values, ParameterUses.of(sql), original, names, binaryUuids).of(given);
+        } catch (UnknownSyntaxException e) {
+            return bindWithoutTree(sql, given, e.isTooDeep());
+        } catch (StackOverflowError e) { // on a very small thread
+            return bindWithoutTree(sql, given, true);
+        }
+    }
+
+    /** Binds only the values that are the same in each place. With others, the statement fails here or in SQLite. */
+    private Statement bindWithoutTree(String sql, List<@Nullable Object> given, boolean isTooDeep) {
+        List<@Nullable Object> plain = new ArrayList<>(given);
+        plain.replaceAll(values::plain);
+        if (plain.stream().noneMatch(ParameterValues::needsPlace)) {
+            plain.replaceAll(values::stored);
+            return new Statement(sql, plain, Map.of());
+        }
+        if (isTooDeep) {
+            throw new IllegalArgumentException("a decimal, a time, a UUID or a list cannot be bound to this statement,"
+                    + " since it is nested too deeply; move some of its parts into WITH");
+        }
+        // SQLite says best what is wrong. Should it know the syntax after all, it then misses this function.
+        StringBuilder failing = new StringBuilder();
+        int copied = 0;
+        for (SqlToken token : CachedSql.of(sql).tokens()) {
+            if (token.kind() == SqlToken.Kind.PARAMETER) {
+                failing.append(sql, copied, token.end()).append(" + syntax_unknown_to_corrosion()");
+                copied = token.end();
+            }
+        }
+        return new Statement(failing + sql.substring(copied), Collections.nCopies(given.size(), null), Map.of());
     }
 
     /** Binds the statements of a transaction, and reports wrong SQL as the node would. */

@@ -1,6 +1,8 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import dev.corrosion.Statement;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.ValueClass;
 import dev.corrosion.values.internal.TimeForms.Stamp;
 import dev.corrosion.values.internal.ValueType;
 import java.io.InputStream;
@@ -49,6 +51,11 @@ final class ParameterValues {
 
     static boolean isStandard(@Nullable Object value) {
         return value == null || ValueType.of(value.getClass()).kind() != ValueType.Kind.UNSUPPORTED;
+    }
+
+    /** Returns whether the SQL for a {@link #plain} value depends on its {@link Place}. */
+    static boolean needsPlace(@Nullable Object value) {
+        return value != null && (StoredForms.dependOnUse(value) || elements(value) != null);
     }
 
     /** Returns the value after a custom conversion and without wrappers. Older types for instants become {@link Instant} or {@link Stamp}. */

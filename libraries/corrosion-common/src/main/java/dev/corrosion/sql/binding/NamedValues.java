@@ -1,4 +1,4 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;

@@ -1,12 +1,12 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
+import dev.corrosion.sql.binding.Place.Trait;
 import dev.corrosion.values.internal.TimeForms;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +22,6 @@ final class JsonTimes {
 
     private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"(\\s*+:)?");
     private static final Pattern LIKE_TIME = Pattern.compile("PT-?\\d.*|(?:[\\d+-]+T)?\\d\\d:\\d\\d.*|\\+\\d+-.*");
-    private static final List<String> BEFORE_LIST = List.of("IN", "(", "SELECT", "VALUE", "FROM", "JSON_EACH", "(");
 
     private final ParameterValues conversion;
     private final Set<String> properties = new HashSet<>();
@@ -33,14 +32,9 @@ final class JsonTimes {
         this.conversion = conversion;
     }
 
-    /**
-     * Returns the JSON of a parameter with the sortable forms of its times; null if it has none, or is not taken apart.
-     *
-     * @param token the parameter
-     */
-    static @Nullable String sortable(
-            ParameterValues conversion, Operands tokens, int token, Object value, String json) {
-        if (!tokens.is(token - 1, "(") || !(tokens.is(token - 2, "JSON_EACH") || tokens.is(token - 2, "JSON_TREE"))) {
+    /** Returns the JSON of a parameter with the sortable forms of its times; null if it has none, or is not taken apart. */
+    static @Nullable String sortable(ParameterValues conversion, Place place, Object value, String json) {
+        if (!place.is(Trait.JSON_TABLE)) {
             return null;
         }
         JsonTimes found = new JsonTimes(conversion);
@@ -51,7 +45,7 @@ final class JsonTimes {
             return null;
         }
         // In IN, a further element does no harm, and finds the rows in the old form.
-        boolean both = isList(tokens, token) && json.indexOf('{') < 0 && json.indexOf("[[") < 0;
+        boolean both = place.is(Trait.JSON_LIST) && json.indexOf('{') < 0 && json.indexOf("[[") < 0;
         return STRING.matcher(json).replaceAll(string -> {
             boolean time = string.group(2) == null
                     && LIKE_TIME.matcher(string.group(1)).matches();
@@ -61,15 +55,6 @@ final class JsonTimes {
                             ? (both ? string.group() + "," : "") + '"' + form + '"'
                             : string.group());
         });
-    }
-
-    private static boolean isList(Operands tokens, int token) {
-        for (int i = 0; i < BEFORE_LIST.size(); i++) {
-            if (!tokens.is(token - BEFORE_LIST.size() + i, BEFORE_LIST.get(i))) {
-                return false;
-            }
-        }
-        return tokens.is(token + 1, ")") && tokens.is(token + 2, ")");
     }
 
     /** Notes the names in the JSON, since other getters of a bean must not be called. Returns whether it may have a time. */

@@ -1,4 +1,4 @@
-package dev.corrosion.sql;
+package dev.corrosion.sql.binding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,15 +18,17 @@ class StatementTemplateTest {
     }
 
     @Test
-    void oldAndLongTextsAreNotKept() {
+    void oldTextsAndEarlierLongOnesAreNotKept() {
         StatementTemplate first = StatementTemplate.of("SELECT 'first'");
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 600; i++) {
             StatementTemplate.of("SELECT " + i);
         }
         String longText = "SELECT '" + "x".repeat(5000) + "'";
+        StatementTemplate earlier = StatementTemplate.of(longText);
+        StatementTemplate.of(longText + ", 2");
 
         assertThat(StatementTemplate.of("SELECT 'first'")).isNotSameAs(first);
-        assertThat(StatementTemplate.of(longText)).isNotSameAs(StatementTemplate.of(longText));
+        assertThat(StatementTemplate.of(longText)).isNotSameAs(earlier);
     }
 
     @Test

@@ -1,0 +1,84 @@
+package dev.corrosion.sql;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.memory.HeapFullException;
+import java.lang.ref.WeakReference;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A SQL text with all that was derived from it alone, such as its tokens and its syntax tree. Recent texts are kept, since applications
+ * repeat their statements. Thread-safe.
+ */
+public final class CachedSql {
+
+    /** Derives an immutable value from a text. It is the key of that value, and so must be a constant. */
+    public interface Reader<T, E extends Exception> {
+        T read(CachedSql text) throws E;
+    }
+
+    private static final int MAX_TEXTS = 512;
+    private static final int MAX_LENGTH = 4096;
+    private static final Map<String, CachedSql> RECENT = BoundedMap.lru(MAX_TEXTS);
+
+    private static final Reader<List<SqlToken>, RuntimeException> TOKENS =
+            text -> Collections.unmodifiableList(SqlTokenizer.tokenize(text.sql));
+
+    /** A longer text is kept only until the next collection of garbage, for the further steps of its execution. */
+    private static volatile WeakReference<CachedSql> lastLong = new WeakReference<>(null);
+
+    private final String sql;
+    private final Map<Reader<?, ?>, Object> derived = new ConcurrentHashMap<>(4);
+
+    private CachedSql(String sql) {
+        this.sql = sql;
+    }
+
+    public static CachedSql of(String sql) {
+        if (sql.length() <= MAX_LENGTH) {
+            synchronized (RECENT) {
+                return RECENT.computeIfAbsent(sql, CachedSql::new);
+            }
+        }
+        CachedSql text = lastLong.get();
+        if (text == null || !text.sql.equals(sql)) {
+            text = new CachedSql(sql);
+            lastLong = new WeakReference<>(text);
+        }
+        return text;
+    }
+
+    public String sql() {
+        return sql;
+    }
+
+    /** Returns the result of {@link SqlTokenizer#tokenize}. */
+    public List<SqlToken> tokens() {
+        return get(TOKENS);
+    }
+
+    /** Returns the result of {@link SqlTokenizer#tokenizeStored}. */
+    public List<SqlToken> storedTokens() {
+        try {
+            return tokens();
+        } catch (HeapFullException e) {
+            throw e;
+        } catch (CorrosionException e) {
+            return Collections.unmodifiableList(SqlTokenizer.tokenizeStored(sql));
+        }
+    }
+
+    /** Returns what a reader derives from this text. A failure is not kept. */
+    @SuppressWarnings("unchecked") // each value comes from its key
+    public <T, E extends Exception> T get(Reader<T, E> reader) throws E {
+        T value = (T) derived.get(reader);
+        if (value == null) {
+            value = reader.read(this);
+            derived.put(reader, value);
+        }
+        return value;
+    }
+}
