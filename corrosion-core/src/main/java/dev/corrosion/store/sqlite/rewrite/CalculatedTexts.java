@@ -40,7 +40,7 @@ final class CalculatedTexts {
         return (literal != null && TIME_OF_DAY.matcher(literal).matches()) || appendsTime(joined.left());
     }
 
-    /** Returns whether one of these is the {@code value} of {@code json_each}. */
+    /** Returns whether one of these is an element that {@code json_each} returns. */
     boolean hasElement(List<Expr> values) {
         return values.stream()
                 .flatMap(value -> times.origins(value.bare()).stream())
