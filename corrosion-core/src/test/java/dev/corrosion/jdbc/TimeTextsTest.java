@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ class TimeTextsTest {
         node = TestNode.withSchema(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, at TIMESTAMP, wall TIMESTAMP, due DATE, opens TIME, note TEXT);
                 CREATE INDEX by_at ON t (at);
+                CREATE INDEX far ON t (id) WHERE due >= '9999-01-01';
                 CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
                 CREATE TABLE event (id INTEGER PRIMARY KEY, at TIMESTAMP, note TEXT);
                 CREATE INDEX event_at ON event (at);
@@ -67,7 +69,7 @@ class TimeTextsTest {
 
     @BeforeEach
     void fill() {
-        List.of("t", "k", "log").forEach(table -> write("DELETE FROM " + table));
+        List.of("t", "k", "event", "log").forEach(table -> write("DELETE FROM " + table));
         for (int id = 1; id <= 3; id++) {
             insert(id);
         }
@@ -240,6 +242,62 @@ class TimeTextsTest {
                         query(
                                 "SELECT id FROM t WHERE at IN ('2026-03-01T08:29:00.000000000Z', '2026-03-01 17:30') ORDER BY id"))
                 .isEqualTo("1 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            2026-03-01 08:00:00 | VALUES (strftime('%Y-%m-%d %H:00:00', '2026-03-01 08:30'), 0)
+            2026-03-01 08:00:00 | VALUES (concat('2026-03-01', ' 08:00:00'), 0), (0, 0)
+            2026-03-01          | SELECT date(wall), 0 FROM t WHERE id = 1
+            """)
+    void aCalculatedTextFindsTheKeyThatAStringHasWritten(String key, String rows) {
+        write("INSERT INTO k VALUES (?, 0)", key);
+
+        write("INSERT INTO k " + rows + " ON CONFLICT DO UPDATE SET n = n + 1");
+
+        assertThat(query("SELECT n FROM k WHERE at > 0")).isEqualTo("1");
+    }
+
+    @Test
+    void aDateFindsItsMidnightThroughAChoice() {
+        LocalDate day = LocalDate.of(2026, 3, 5);
+        write("INSERT INTO k VALUES (?, 1)", day);
+
+        assertThat(query("SELECT n FROM k WHERE at = coalesce(?1, at) AND at = (SELECT ?1)", day))
+                .isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(at, note) > (?1, ?2) ORDER BY at, note",
+                "at > ?1 OR at = ?1 AND note > ?2 ORDER BY at, note",
+                "at < ?1 AND ?2 ORDER BY at DESC"
+            })
+    void aPageThatStartsAtAStoredTextFollowsTheOrderOfTheTexts(String next) {
+        for (String time : List.of("T08:30:00Z", "T08:30:00.5Z", "T08:30:00.250000000Z", "T09:00+02:00", " 23:00:00")) {
+            write(
+                    UncheckedWrites.mark("INSERT INTO event VALUES ((SELECT count(*) FROM event), ?, 1)"),
+                    "2026-03-01" + time);
+        }
+        List<String> all =
+                node
+                        .corrosion
+                        .query(Statement.of("SELECT at FROM event " + next.substring(next.indexOf("ORDER"))))
+                        .stream()
+                        .map(row -> String.valueOf(row.get(0)))
+                        .toList();
+
+        for (int i = 0; i < all.size(); i++) {
+            assertThat(query("SELECT at FROM event WHERE " + next + " LIMIT 9", all.get(i), "1"))
+                    .isEqualTo(String.join(" ", all.subList(i + 1, all.size())));
+        }
+    }
+
+    @Test
+    void aLiteralDateKeepsAPartialIndex() {
+        assertThat(query("SELECT id FROM t INDEXED BY far WHERE due >= '9999-01-01'"))
+                .isEmpty();
     }
 
     @Test

@@ -19,6 +19,11 @@ final class KeyForms {
         return "(" + value + ", " + TimeRoutines.OTHER + "(" + value + "))";
     }
 
+    /** Returns a list of a text, and of what a column of times stores for it as a literal. */
+    static String withStored(String text) {
+        return "(" + text + ", " + TimeRoutines.WRITTEN + "(" + TimeRoutines.OF_TEXT + "(" + text + ")))";
+    }
+
     /**
      * Returns SQL for the text of a column in an existing key, or else for a value.
      *

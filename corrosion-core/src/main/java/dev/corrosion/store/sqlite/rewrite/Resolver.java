@@ -92,6 +92,7 @@ final class Resolver {
     private List<Column> select(Select select, Scope around, Consumer<List<Column>> start) {
         Scope scope = around.inner(select.with());
         scope.order = select.order();
+        scope.hasLimit = select.limit() != null;
         List<List<Column>> terms = new ArrayList<>();
         for (Select.Term term : select.terms()) {
             Scope own = terms.isEmpty() ? scope : scope.sibling();

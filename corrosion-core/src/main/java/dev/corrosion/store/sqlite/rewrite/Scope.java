@@ -49,6 +49,7 @@ final class Scope {
     Map<String, Column> aliases = Map.of();
 
     boolean isCompound;
+    boolean hasLimit;
 
     @Nullable Expr where;
 

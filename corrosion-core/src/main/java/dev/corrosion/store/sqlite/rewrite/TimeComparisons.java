@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -250,11 +251,10 @@ final class TimeComparisons {
     /** Compares in the way that the right side asks for. Returns null if it asks for none. */
     private @Nullable String withRight(Expr left, Operator operator, Expr right) {
         TimeType type = times.of(left).isEmpty() ? times.ofColumn(left) : times.ofColumnOrCast(left);
-        Reference column = sql.column(left);
         if (!times.of(right).isEmpty()
                 && (rank(right) > 0 || sql.type(left).time() != null || sql.column(left) != null)) {
             return withTime(left, operator, right);
-        } else if (times.isDate(right) || (type == TimeType.DATE && column != null && isDay(right))) {
+        } else if (times.isDate(right)) {
             return withDate(left, operator, right);
         } else if (type == null) {
             return isOfJson(right) ? withJson(left, operator, right) : null;
@@ -272,11 +272,6 @@ final class TimeComparisons {
         return isOfJson(right)
                 ? withJson(left, operator, right)
                 : sql.type(right).time() == null ? null : ofColumns(left, operator, right);
-    }
-
-    private boolean isDay(Expr value) {
-        String literal = sql.literal(value);
-        return literal != null && TimeTexts.areStored(List.of(SqlNames.textOf(literal)), TimeType.DATE, false);
     }
 
     /** Beside a column of dates with times, a date is its midnight in the zone of this process. */
@@ -341,8 +336,15 @@ final class TimeComparisons {
     private String withText(Expr other, Operator operator, Expr side, List<Time> texts) {
         String compared = times.value(other);
         String is = " " + operator.sql() + " ";
+        // A page starts after a row, and goes on in the order of the stored texts.
+        String isPage = side.bare() instanceof Expr.Parameter
+                ? new TimeRanges(sql, edits, other).startsPage(operator, edits.text(side))
+                : null;
+        UnaryOperator<String> orAsStored = exact ->
+                isPage == null ? exact : "iif(" + isPage + ", " + plain(other, operator, side) + ", " + exact + ")";
         if (!operator.isRange()) {
-            return amongForms(other, operator, side, TimeRoutines.FORMS + "(corrosion_text)");
+            String found = amongForms(other, operator, side, TimeRoutines.FORMS + "(corrosion_text)");
+            return isPage == null ? found : found + " AND " + orAsStored.apply("1");
         }
         if (sql.type(other).time() == TimeType.TIME) {
             // Each form is a start of the sortable one, so the shortest and the longest enclose the others.
@@ -359,7 +361,7 @@ final class TimeComparisons {
                 side,
                 instant,
                 local,
-                ofDateTimes(compared, is, instant, local, TimeSql.isLocal(compared)));
+                orAsStored.apply(ofDateTimes(compared, is, instant, local, TimeSql.isLocal(compared))));
     }
 
     /** @param forms SQL for a JSON array of the forms of {@code corrosion_text} */

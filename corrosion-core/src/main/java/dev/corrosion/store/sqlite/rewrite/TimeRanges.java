@@ -65,6 +65,38 @@ final class TimeRanges {
         return plain == null ? sorted : sorted + " AND " + plain;
     }
 
+    /**
+     * Returns SQL that is true if a row has this very text, for a comparison that may select the page after that row; otherwise null. Such
+     * a query has a limit, is sorted by the column, and excludes the bound in that direction.
+     */
+    @Nullable String startsPage(Operator operator, String text) {
+        String table = column == null ? null : column.table();
+        Expr where = column == null || !column.scope().hasLimit ? null : column.scope().where;
+        if (column == null || table == null || where == null || sql.isMixed(sql.type(operand))) {
+            return null;
+        }
+        boolean isPage = column.scope().order.stream()
+                .filter(key -> isColumn(sql.aliased(key.value())))
+                .map(key -> key.descending() ? Operator.LESS : Operator.GREATER)
+                .filter(next -> operator == Operator.EQUAL || operator.sql().matches(next.sql() + "=?"))
+                .anyMatch(next -> where.all(Expr.Binary.class).stream()
+                        .anyMatch(test -> test.operator() == next
+                                && test.left().row().stream().anyMatch(this::isColumn)));
+        String searched = isPage ? probe(false, name -> name + " = " + text) : null;
+        return searched != null || !isPage
+                ? searched
+                : "EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE "
+                        + SqlNames.quote(column.column().name()) + " = " + text + ")";
+    }
+
+    private boolean isColumn(Expr value) {
+        Reference other = sql.column(value);
+        return other != null
+                && column != null
+                && other.isOfSameRow(column)
+                && other.column().name().equals(column.column().name());
+    }
+
     /** Returns a condition with which an index is entered at a time. */
     String start(Bound bound) {
         return left + " >= " + firstText(bound, false);

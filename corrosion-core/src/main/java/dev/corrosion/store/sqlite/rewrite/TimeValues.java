@@ -171,7 +171,10 @@ final class TimeValues {
         List<Integer> parameters = new ArrayList<>();
         for (Expr place : operands.stream().flatMap(this::places).toList()) {
             int before = literals.size() + parameters.size();
-            for (Expr origin : origins(place)) {
+            for (Expr given : origins(place)) {
+                Expr origin = sql.mark(given).equals(TimeSql.DATE)
+                        ? (Expr) given.children().get(0)
+                        : given;
                 String literal = sql.literal(origin);
                 if (literal != null && !(isCompared && TimeTexts.isSeparator(literal))) {
                     literals.add(SqlNames.textOf(literal));

@@ -147,8 +147,9 @@ final class Writes {
         return names.size() == given.size()
                 && IntStream.range(0, names.size())
                         .filter(i -> sql.catalog.keys(table).isInKey(names.get(i)))
-                        .anyMatch(i -> given.get(i).values().stream().anyMatch(value -> !timesFor(names.get(i), value)
-                                .isEmpty()));
+                        .anyMatch(i -> given.get(i).values().stream()
+                                .anyMatch(value -> isCalculatedKey(names.get(i), value)
+                                        || !timesFor(names.get(i), value).isEmpty()));
     }
 
     /** Returns the columns without a value whose defaults SQLite would store wrongly, with SQL for these. */
@@ -218,8 +219,8 @@ final class Writes {
             } else if (isMidnight(name, value)) {
                 text = TimeRoutines.WRITTEN + "(" + TimeRoutines.OF_TEXT + "(" + edits.text(value) + "))";
             }
-            if (hasOldForms(found)) {
-                text = KeyForms.existing(sql.catalog.keys(table), name, Objects.requireNonNull(text), test);
+            if (hasOldForms(found) || isCalculatedKey(name, value)) {
+                text = KeyForms.existing(sql.catalog.keys(table), name, text == null ? edits.text(value) : text, test);
             }
             if (text != null) {
                 stored.put(value.span(), text);
@@ -238,9 +239,24 @@ final class Writes {
 
     private String keyTest(String column, Expr value) {
         List<Time> found = timesFor(column, value);
+        if (found.isEmpty() && isCalculatedKey(column, value)) {
+            return " IN " + KeyForms.withStored(edits.text(value));
+        }
         return hasOldForms(found)
                 ? " IN " + KeyForms.all(times.text(value, found, Time::given))
                 : " = (" + edits.text(value) + ")";
+    }
+
+    /** Returns whether a key gets a text that SQL has calculated, and which a {@code String} may have written before. */
+    private boolean isCalculatedKey(String name, Expr value) {
+        return timeType(name) == TimeType.TIMESTAMP
+                && !imports
+                && sql.type(value).kind() == ValueType.Kind.OTHER
+                && sql.type(value).time() != TimeType.TIMESTAMP
+                && !(value.bare() instanceof Expr.Literal)
+                && sql.catalog.keys(table).isInKey(name)
+                && times.of(value).isEmpty()
+                && edits.isRepeatable(value);
     }
 
     private static boolean hasOldForms(List<Time> times) {
@@ -410,6 +426,9 @@ final class Writes {
                 || !own.isEmpty()
                 || (mayBeWritten && column.value() == null);
         String stored = isTime ? inColumn(name, inner) : inner;
+        if (!mayBeWritten && column.values().stream().anyMatch(value -> isCalculatedKey(name, value))) {
+            return new Selected(stored, KeyForms.withStored(stored));
+        }
         return new Selected(stored, mayBeWritten ? candidates(name, stored, written) : null);
     }
 
