@@ -18,7 +18,7 @@ public record DecimalType(int precision, int scale) {
     public static final DecimalType WHOLE = new DecimalType(0, 0);
 
     /**
-     * Type to which {@link DecimalParameter} casts a decimal with a fraction. SQLite takes it for REAL, and so
+     * Type to which the binding casts a decimal parameter with a fraction. SQLite takes it for REAL, and so
      * does not divide 20.00 as an integer.
      */
     public static final String OF_PARAMETER = "DECIMAL_REAL";
