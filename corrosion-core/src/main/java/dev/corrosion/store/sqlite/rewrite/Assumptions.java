@@ -87,7 +87,7 @@ public final class Assumptions {
     /**
      * Like {@link #variant}, and checks the texts that it converts, whether or not a row makes SQLite look at them.
      *
-     * @throws CorrosionException if one is no time
+     * @throws dev.corrosion.CorrosionException if one is no time
      */
     public Variant checkedVariant(List<? extends @Nullable Object> values) {
         for (Meeting meeting : meetings) {

@@ -88,7 +88,7 @@ public final class Rewrite {
     /**
      * Rewrites a statement. One with a wrong syntax is left to SQLite.
      *
-     * @throws CorrosionException if a literal must be a time and is none, or a join cannot be exact
+     * @throws dev.corrosion.CorrosionException if a literal must be a time and is none, or a join cannot be exact
      */
     public static Rewritten of(String text, Catalog catalog, Use use, Assumptions.Variant variant) {
         return of(text, catalog, () -> new Passes(text, catalog, List.of(), use, variant));

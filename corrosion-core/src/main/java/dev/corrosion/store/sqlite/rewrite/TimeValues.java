@@ -163,7 +163,7 @@ final class TimeValues {
     /**
      * Returns the texts that some operands bring to a column of times; none if SQLite can take them as they are.
      *
-     * @throws CorrosionException if a literal is no time
+     * @throws dev.corrosion.CorrosionException if a literal is no time
      */
     List<Time> texts(List<Expr> operands, TimeType type, boolean isCompared) {
         List<Expr> places = new ArrayList<>();
