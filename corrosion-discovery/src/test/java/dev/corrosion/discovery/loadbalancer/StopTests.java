@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.eclipse.jetty.io.ByteBufferPool;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -295,6 +296,8 @@ class StopTests {
             case REST_JETTY -> {
                 var jetty = new org.eclipse.jetty.client.HttpClient();
                 jetty.setMaxConnectionsPerDestination(POOL);
+                // With pooled buffers, a connection that the server closes can corrupt the response of another one.
+                jetty.setByteBufferPool(ByteBufferPool.NON_POOLING);
                 jetty.start();
                 opened.add(jetty::stop);
                 var factory = new JettyClientHttpRequestFactory(jetty);
