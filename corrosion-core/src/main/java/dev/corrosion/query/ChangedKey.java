@@ -1,7 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.FromTable;
-import dev.corrosion.query.plan.KeyColumn;
 import dev.corrosion.query.rows.ChangedRows;
 import dev.corrosion.query.rows.Keys;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ record ChangedKey(Object canonical, List<?> values, ChangedRows.Key change) {
         if (table.all()) {
             return null;
         }
-        List<KeyColumn> columns = source.table().key();
+        List<Column> columns = source.table().key();
         Map<Object, ChangedKey> keys = new LinkedHashMap<>();
         for (ChangedRows.Key key : table.keys()) {
             Object canonical = Keys.canonical(columns, key.key());

@@ -119,7 +119,7 @@ public final class Evaluation implements RoutedQuery {
             bytes = told.stream()
                     .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
                     .sum();
-            RerunResult now = new RerunResult(analysis.rerun(), analysis, run, ids);
+            RerunResult now = new RerunResult(analysis, run, ids);
             now.restore(told);
             List<ResultChange> changes = new ArrayList<>(now.reset(snapshot, null));
             result = now;
@@ -206,9 +206,6 @@ public final class Evaluation implements RoutedQuery {
         try {
             return kept.update(snapshot, changed.size() > run.maxSingleQueries() ? changed.whole() : changed);
         } catch (CannotFollow e) {
-            if (plan instanceof RerunPlan) {
-                throw e;
-            }
             return rerun(snapshot, changed.last(analysis.readSet()), e);
         }
     }
@@ -270,15 +267,15 @@ public final class Evaluation implements RoutedQuery {
         try {
             return replace(snapshot, kept(plan), cause);
         } catch (CannotFollow e) {
-            if (plan instanceof RerunPlan) {
-                throw e;
-            }
             return rerun(snapshot, cause, e);
         }
     }
 
     private List<ResultChange> rerun(Connection snapshot, @Nullable Cause cause, CannotFollow why) throws SQLException {
-        RerunPlan rerun = analysis.rerun().because(String.valueOf(why.getMessage()));
+        if (reruns()) {
+            throw why;
+        }
+        RerunPlan rerun = new RerunPlan(String.valueOf(why.getMessage()));
         List<ResultChange> changes = replace(snapshot, kept(rerun), cause);
         plan = rerun;
         return changes;
@@ -291,7 +288,7 @@ public final class Evaluation implements RoutedQuery {
         if (by instanceof GroupPlan grouped) {
             return new GroupedResult(grouped, analysis, run, ids);
         }
-        return new RerunResult((RerunPlan) by, analysis, run, ids);
+        return new RerunResult(analysis, run, ids);
     }
 
     private List<ResultChange> replace(Connection snapshot, KeptResult next, @Nullable Cause cause)

@@ -119,14 +119,7 @@ final class GroupedResult implements KeptResult {
         });
         size += diff.growth();
         steps.forEach(this::keep);
-        entries.forEach((row, of) -> {
-            if (of.isEmpty()) {
-                rows.groups().remove(row);
-            } else {
-                rows.groups().put(row, List.copyOf(of));
-            }
-        });
-        rows.keep(changes);
+        rows.keep(changes, entries);
         return diff.changes();
     }
 

@@ -1,7 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.FromTable;
-import dev.corrosion.query.plan.KeyColumn;
 import dev.corrosion.query.plan.KeyedPlan;
 import dev.corrosion.query.rows.Keys;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ record KeyLayout(List<FromTable> sources, List<Integer> required, List<Integer> 
         for (int i = 0; i < source; i++) {
             at += sources.get(i).table().key().size();
         }
-        List<KeyColumn> columns = sources.get(source).table().key();
+        List<Column> columns = sources.get(source).table().key();
         return Keys.of(columns, QueryRun.part(row, at, columns.size()));
     }
 
@@ -68,7 +68,7 @@ record KeyLayout(List<FromTable> sources, List<Integer> required, List<Integer> 
     @Nullable List<?> values(Object group) {
         List<@Nullable Object> values = new ArrayList<>();
         for (int source : required) {
-            List<KeyColumn> columns = sources.get(source).table().key();
+            List<Column> columns = sources.get(source).table().key();
             Object key = keyIn(group, source);
             if (!Keys.isExact(columns, key)) {
                 return null;

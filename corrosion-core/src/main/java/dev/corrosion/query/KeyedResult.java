@@ -142,14 +142,7 @@ final class KeyedResult implements KeptResult {
             throw run.tooMany();
         }
         size += diff.growth();
-        now.forEach((group, kept) -> {
-            if (kept.isEmpty()) {
-                rows.groups().remove(group);
-            } else {
-                rows.groups().put(group, List.copyOf(kept));
-            }
-        });
-        rows.keep(changes);
+        rows.keep(changes, now);
         return diff.changes();
     }
 }

@@ -188,8 +188,15 @@ final class KeyedRows<E> {
         return new Changes(affected, members);
     }
 
-    /** Stores the result of {@link Changes}; the owner has already updated {@link #groups}. */
-    void keep(Changes changes) {
+    /** Stores the changes, with the entries that the owner has made of the rows of each affected group. */
+    void keep(Changes changes, Map<Object, List<E>> entries) {
+        entries.forEach((group, now) -> {
+            if (now.isEmpty()) {
+                groups.remove(group);
+            } else {
+                groups.put(group, List.copyOf(now));
+            }
+        });
         if (joined != null) {
             changes.members().forEach(joined::set);
         }

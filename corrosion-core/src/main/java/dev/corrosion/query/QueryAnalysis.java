@@ -7,70 +7,51 @@ import dev.corrosion.query.plan.CompiledQuery;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.query.plan.NotFollowed;
-import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.query.plan.Plan;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.query.plan.ResultKey;
 import dev.corrosion.query.routing.Routing;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Result of analysing a query. Shared by all evaluations of the same text. Immutable. */
-public final class QueryAnalysis {
+/**
+ * Result of analysing a query. Shared by all evaluations of the same text.
+ *
+ * @param pattern a hash that queries share if they differ only in their constants
+ */
+public record QueryAnalysis(CompiledQuery compiled, Routing routing, Plan plan, DatabaseSchema schema, int pattern) {
 
-    private final CompiledQuery compiled;
-    private final Routing routing;
-    private final int pattern;
-    private final Plan plan;
-    private final DatabaseSchema schema;
-
-    private QueryAnalysis(CompiledQuery compiled, Routing routing, Plan plan, DatabaseSchema schema) {
-        this.compiled = compiled;
-        this.routing = routing;
-        this.pattern = SqlTokenizer.tokenize(compiled.sql()).stream()
+    static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
+        CompiledQuery compiled = CompiledQuery.of(connection, schema, query);
+        Routing routing = Routing.of(connection, schema, compiled.sql(), compiled.readSet());
+        int pattern = CachedSql.of(compiled.sql()).tokens().stream()
                 .filter(token -> token.isName() || (token.kind() == SqlToken.Kind.SYMBOL && !token.is(",")))
                 .map(SqlToken::text)
                 .toList()
                 .hashCode();
-        this.plan = plan;
-        this.schema = schema;
+        return new QueryAnalysis(compiled, routing, Plan.of(connection, schema, compiled), schema, pattern);
     }
 
-    static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
-        CompiledQuery compiled = CompiledQuery.of(connection, schema, query);
-        String sql = compiled.sql();
-        Map<String, ParsedSelect> parsed = new HashMap<>();
-        Supplier<ParsedSelect> text = () -> parsed.computeIfAbsent(sql, ParsedSelect::parse);
-        return new QueryAnalysis(
-                compiled,
-                Routing.of(connection, schema, text, compiled.readSet()),
-                Plan.of(connection, schema, text, compiled.rerun()),
-                schema);
-    }
-
-    public SubscriptionPlan explain(Connection connection, DatabaseSchema schema) {
+    SubscriptionPlan explain(Connection connection) {
         SubscriptionPlan.Key key;
         try {
             key = ResultKey.of(connection, schema, compiled, plan);
         } catch (SQLException | NotFollowed | StackOverflowError e) {
             key = null; // SQLite does not accept it in parts
         }
-        StringBuilder reason = new StringBuilder(reason());
+        StringBuilder reason = new StringBuilder(plan.reason());
         describeRouting().forEach((table, how) -> reason.append("; writes to ")
                 .append(table)
                 .append(" are ")
                 .append(how));
         return new SubscriptionPlan(
-                tier(), reason.toString(), List.copyOf(readSet().tables()), columns(), key);
+                plan.tier(), reason.toString(), List.copyOf(readSet().tables()), columns(), key);
     }
 
     /** Returns the query with numbered parameters and {@link LongLists shortened lists}. */
@@ -98,41 +79,10 @@ public final class QueryAnalysis {
         return routing.readSet();
     }
 
-    public Routing routing() {
-        return routing;
-    }
-
     /** See {@link Routing#describe}. */
     public Map<String, String> describeRouting() {
         return routing.describe(
-                SqlTokenizer.tokenize(sql()).stream().anyMatch(token -> token.kind() == SqlToken.Kind.PARAMETER));
-    }
-
-    /** Returns a hash that queries share if they differ only in their constants. */
-    public int pattern() {
-        return pattern;
-    }
-
-    /** Returns the tier from 1, the cheapest, to 4, repeated execution. */
-    public int tier() {
-        return plan.tier();
-    }
-
-    /** Returns one sentence that explains the tier. */
-    public String reason() {
-        return plan.reason();
-    }
-
-    public Plan plan() {
-        return plan;
-    }
-
-    public RerunPlan rerun() {
-        return compiled.rerun();
-    }
-
-    boolean readsClock(List<@Nullable Object> parameters) {
-        return compiled.readsClock(parameters);
+                CachedSql.of(sql()).tokens().stream().anyMatch(token -> token.kind() == SqlToken.Kind.PARAMETER));
     }
 
     public long schemaVersion() {
@@ -146,6 +96,6 @@ public final class QueryAnalysis {
 
     @Override
     public String toString() {
-        return "tier " + tier() + ": " + reason();
+        return "tier " + plan.tier() + ": " + plan.reason();
     }
 }

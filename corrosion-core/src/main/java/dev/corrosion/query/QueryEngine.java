@@ -11,7 +11,7 @@ import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.query.routing.QueryRouter;
 import dev.corrosion.query.rows.StatementCache;
-import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.ResultBytes;
 import dev.corrosion.store.sqlite.Statements;
@@ -71,15 +71,14 @@ public final class QueryEngine {
                 return known;
             }
         }
+        boolean isLong = query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH;
         QueryAnalysis made;
         try (HeapMeter meter = new HeapMeter()) {
-            meter.reserve(TOKEN_BYTES
-                    * (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH
-                            ? SqlTokenizer.tokenize(query.sql()).size()
-                            : 0));
+            meter.reserve(
+                    isLong ? TOKEN_BYTES * CachedSql.of(query.sql()).tokens().size() : 0);
             made = QueryAnalysis.of(connection, schema, query);
         }
-        if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH || LongLists.isShortened(query.sql())) {
+        if (isLong || LongLists.isShortened(query.sql())) {
             return made;
         }
         synchronized (this) {
@@ -110,7 +109,7 @@ public final class QueryEngine {
         Analyzed analyzed = bindAndAnalyze(connection, query);
         QueryAnalysis analysis = analyzed.analysis();
         List<@Nullable Object> values = analyzed.query().parameters();
-        if (analysis.readsClock(values)) {
+        if (analysis.compiled().readsClock(values)) {
             throw new CorrosionException(
                     "a parameter is 'now' and the query calls a function of time, so its result may"
                             + " change without any row having changed; give the time itself");
@@ -124,7 +123,7 @@ public final class QueryEngine {
 
     /** Describes the plan of a query; fails as {@link #analyze}. */
     public SubscriptionPlan explain(Connection connection, Statement query) throws SQLException {
-        return bindAndAnalyze(connection, query).analysis().explain(connection, catalog(connection));
+        return bindAndAnalyze(connection, query).analysis().explain(connection);
     }
 
     /** @param query the query with SQLite's values and shortened lists */
@@ -149,7 +148,7 @@ public final class QueryEngine {
     }
 
     /** Returns the schema as seen by the connection. */
-    DatabaseSchema catalog(Connection connection) throws SQLException {
+    private DatabaseSchema catalog(Connection connection) throws SQLException {
         long version = schemaVersion(connection);
         synchronized (this) {
             if (catalog != null && catalog.version() == version) {

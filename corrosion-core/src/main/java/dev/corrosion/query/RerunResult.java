@@ -1,7 +1,6 @@
 package dev.corrosion.query;
 
 import dev.corrosion.Row;
-import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.query.rows.Cause;
 import dev.corrosion.query.rows.ChangedRows;
 import java.nio.ByteBuffer;
@@ -26,15 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RerunResult implements KeptResult {
 
-    private final RerunPlan plan;
     private final QueryAnalysis query;
     private final QueryRun run;
     private final RowIds ids;
     private List<ResultRow> told = List.of();
     private long completeNanos;
 
-    RerunResult(RerunPlan plan, QueryAnalysis query, QueryRun run, RowIds ids) {
-        this.plan = plan;
+    RerunResult(QueryAnalysis query, QueryRun run, RowIds ids) {
         this.query = query;
         this.run = run;
         this.ids = ids;
@@ -49,7 +46,7 @@ final class RerunResult implements KeptResult {
     public List<ResultChange> reset(Connection snapshot, @Nullable Cause cause) throws SQLException {
         long begun = run.clock().getAsLong();
         List<Row> rows = new ArrayList<>();
-        run.each(snapshot, plan.sql(), List.of(), values -> rows.add(query.row(values)));
+        run.each(snapshot, query.sql(), List.of(), values -> rows.add(query.row(values)));
         completeNanos = run.clock().getAsLong() - begun;
         return changesTo(rows, cause);
     }
@@ -149,7 +146,7 @@ final class RerunResult implements KeptResult {
     /** Returns removed rows by key; empty unless the key is unique on both sides. */
     private Map<List<@Nullable Object>, ResultRow> uniqueKeys(Collection<ResultRow> removed, List<Row> added) {
         Map<List<@Nullable Object>, ResultRow> byKey = new HashMap<>();
-        if (plan.keyColumns().isEmpty()) {
+        if (query.compiled().keyColumns().isEmpty()) {
             return byKey;
         }
         for (ResultRow entry : removed) {
@@ -167,8 +164,9 @@ final class RerunResult implements KeptResult {
     }
 
     private List<@Nullable Object> key(Row row) {
-        List<@Nullable Object> key = new ArrayList<>(plan.keyColumns().size());
-        for (int column : plan.keyColumns()) {
+        List<@Nullable Object> key =
+                new ArrayList<>(query.compiled().keyColumns().size());
+        for (int column : query.compiled().keyColumns()) {
             Object value = row.get(column);
             key.add(value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value);
         }

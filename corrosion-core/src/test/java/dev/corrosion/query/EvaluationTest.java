@@ -108,7 +108,7 @@ class EvaluationTest {
     void runsQueryAgainIfGroupHasDifferentValues() throws SQLException {
         String sql = "SELECT b, count(*) FROM t GROUP BY b";
         Evaluation groups = start(sql);
-        assertThat(groups.analysis().tier()).isEqualTo(3);
+        assertThat(groups.analysis().plan().tier()).isEqualTo(3);
         assertThat(groups.tier()).as("x and X are one group").isEqualTo(4);
 
         execute("DELETE FROM t WHERE id = 1");

@@ -115,8 +115,8 @@ final class OracleRun implements AutoCloseable {
             throw new AssertionError(e.getMessage() + "\n" + String.join(";\n", history), e);
         }
         changedTier = (int) tracked.stream()
-                .filter(each ->
-                        each.evaluation.tier() != each.evaluation.analysis().tier())
+                .filter(each -> each.evaluation.tier()
+                        != each.evaluation.analysis().plan().tier())
                 .count();
     }
 

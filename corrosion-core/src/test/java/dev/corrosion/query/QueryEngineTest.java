@@ -96,7 +96,7 @@ class QueryEngineTest {
     void choosesLowestCorrectTier(int tier, String sql) throws SQLException {
         QueryAnalysis analysis = analyze(sql);
 
-        assertThat(analysis.tier()).as("%s: %s", sql, analysis.reason()).isEqualTo(tier);
+        assertThat(analysis.plan().tier()).as("%s: %s", sql, analysis).isEqualTo(tier);
     }
 
     @Test

@@ -3,9 +3,15 @@ package dev.corrosion.query.plan;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +26,29 @@ public enum Collation {
     /** Ignores the case of ASCII letters. */
     NOCASE,
     /** Ignores trailing spaces. */
-    RTRIM;
+    RTRIM,
+    /** One of the application, or that of an expression by which SQLite does not sort. Its texts cannot be compared here. */
+    UNKNOWN;
 
-    String canonical(String text) {
+    /** The key of a sorter in the output of EXPLAIN, such as {@code k(2,B,NOCASE)}. */
+    private static final Pattern SORT_KEY = Pattern.compile("k\\(\\d+,(.*)\\)");
+
+    /** Asks SQLite's compiler for the collations with which expressions are compared in a FROM clause. */
+    static List<Collation> of(Connection connection, String from, List<String> expressions) throws SQLException {
+        // A unary plus keeps the collation, but prevents the use of an index and the interpretation as a column number.
+        String terms = expressions.stream().map(one -> "+(" + one + ")").collect(Collectors.joining(", "));
+        List<Program.Instruction> sorters = Program.of(connection, "SELECT 1 FROM " + from + " ORDER BY " + terms)
+                .all("SorterOpen");
+        Matcher key = SORT_KEY.matcher(sorters.size() == 1 ? sorters.get(0).p4() : "");
+        List<String> names = key.matches() ? List.of(key.group(1).split(",", -1)) : List.of();
+        return names.size() == expressions.size()
+                ? names.stream().map(Collation::named).toList()
+                : Collections.nCopies(expressions.size(), UNKNOWN);
+    }
+
+    private String canonical(String text) {
         return switch (this) {
-            case BINARY -> text;
+            case BINARY, UNKNOWN -> text;
             case NOCASE -> SqlNames.lower(text);
             case RTRIM -> withoutTrailingSpaces(text);
         };
@@ -38,13 +62,12 @@ public enum Collation {
         return text.substring(0, end);
     }
 
-    /** Returns the collation with this name; empty if it is not built in. */
-    static Optional<Collation> named(String name) {
+    private static Collation named(String name) {
         return switch (name.toUpperCase(Locale.ROOT)) {
-            case "BINARY", "B", "" -> Optional.of(BINARY);
-            case "NOCASE" -> Optional.of(NOCASE);
-            case "RTRIM" -> Optional.of(RTRIM);
-            default -> Optional.empty();
+            case "BINARY", "B", "" -> BINARY;
+            case "NOCASE" -> NOCASE;
+            case "RTRIM" -> RTRIM;
+            default -> UNKNOWN;
         };
     }
 
@@ -56,17 +79,14 @@ public enum Collation {
         if (value instanceof byte[] bytes) {
             return ByteBuffer.wrap(bytes.clone()).asReadOnlyBuffer();
         }
-        if (value instanceof Double number) {
-            return canonical(number.doubleValue());
-        }
-        return value;
+        return value instanceof Number number ? canonical(number) : value;
     }
 
     /** 1 and 1.0 are equal, and so are 0.0 and -0.0. */
-    private static Object canonical(double number) {
-        long whole = (long) number;
+    private static Number canonical(Number number) {
         // as a double, 2^63 would be cast to 2^63 - 1
-        return whole == number && number < 0x1p63 ? (Object) whole : (Object) number;
+        boolean isWhole = number instanceof Double real && real.longValue() == real && real < 0x1p63;
+        return isWhole ? Long.valueOf(number.longValue()) : number;
     }
 
     /**
@@ -75,7 +95,7 @@ public enum Collation {
      */
     public boolean isExact(@Nullable Object value) {
         return !(value instanceof String text)
-                || (text.indexOf('\uFFFD') < 0 && (this != NOCASE || text.indexOf('\0') < 0));
+                || (this != UNKNOWN && text.indexOf('\uFFFD') < 0 && (this != NOCASE || text.indexOf('\0') < 0));
     }
 
     /** Compares like ORDER BY, with NULL first. */
@@ -86,7 +106,7 @@ public enum Collation {
             return byKind;
         }
         if (one instanceof Number a && other instanceof Number b) {
-            return compareNumbers(a, b);
+            return compareNumbers(canonical(a), canonical(b));
         }
         if (one instanceof String a && other instanceof String b) {
             return compareTexts(canonical(a), canonical(b), this == NOCASE);
@@ -101,30 +121,14 @@ public enum Collation {
         return value instanceof Number ? 1 : value instanceof String ? 2 : 3;
     }
 
+    /** Exact for canonical values, in which a double has a fraction or is beyond the range of a long. */
     private static int compareNumbers(Number a, Number b) {
         if (a instanceof Long one && b instanceof Long other) {
             return Long.compare(one, other);
         }
-        if (a instanceof Long one) {
-            return compareExactly(one, b.doubleValue());
-        }
-        if (b instanceof Long other) {
-            return -compareExactly(other, a.doubleValue());
-        }
-        return a.doubleValue() < b.doubleValue() ? -1 : a.doubleValue() > b.doubleValue() ? 1 : 0;
-    }
-
-    /** Exact, although a double cannot represent every long. */
-    private static int compareExactly(long whole, double real) {
-        if (real >= 0x1p63) {
-            return -1;
-        }
-        if (real < -0x1p63) {
-            return 1;
-        }
-        int byWhole = Long.compare(whole, (long) real);
-        double rest = real - (long) real; // Double.compare would distinguish 0.0 from -0.0
-        return byWhole != 0 ? byWhole : rest > 0 ? -1 : rest < 0 ? 1 : 0;
+        int rounded = Double.compare(a.doubleValue(), b.doubleValue());
+        // The largest longs are rounded up to 2^63.
+        return rounded != 0 ? rounded : Boolean.compare(a instanceof Double, b instanceof Double);
     }
 
     /**

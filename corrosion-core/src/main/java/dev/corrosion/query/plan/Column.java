@@ -9,13 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name name as declared
  * @param affinity affinity of the declared type
- * @param hidden whether it is excluded from {@code *}
  * @param generated whether it is computed from other columns
  * @param time null unless it is declared with a type of times
  */
 public record Column(
         String name,
         Affinity affinity,
-        boolean hidden,
+        Collation collation,
         boolean generated,
         @Nullable TimeType time) {}

@@ -18,12 +18,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What SQLite's compiler says about a query, without its syntax tree. */
+/**
+ * What SQLite's compiler says about a query, without its syntax tree.
+ *
+ * @param columns names of the result columns
+ * @param keyColumns result columns with the complete primary key of every table read; otherwise empty
+ */
 public record CompiledQuery(
         String sql,
         List<String> columns,
         ReadSet readSet,
-        RerunPlan rerun,
+        List<Integer> keyColumns,
         boolean readsDates,
         ResultDecimals decimals) {
 
@@ -31,12 +36,11 @@ public record CompiledQuery(
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
         // one.
         PlainSql.number(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
-        Program program = new SqlCheck(connection, query.sql()).compile();
+        Program program = SqlCheck.compile(connection, query.sql());
         ReferencedNames names = ReferencedNames.of(query.sql(), schema);
-        Determinism determinism = new Determinism(query.sql(), program);
-        determinism.require(names.texts());
+        Determinism.require(program, names.texts());
         String sql = Statements.requireQuery(query).sql();
-        ReadSet readSet = ReadSet.of(program, schema, names);
+        ReadSet readSet = ReadSet.of(connection, program, schema, names);
         List<String> columns = new ArrayList<>();
         Map<String, Integer> origins = new HashMap<>();
         Rewritten rewritten = UserSql.ofSubscribed(connection, sql, List.of());
@@ -50,22 +54,23 @@ public record CompiledQuery(
                 }
             }
         }
-        RerunPlan rerun =
-                new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
+        List<Integer> keyColumns = keyColumns(connection, schema, readSet, origins);
         return new CompiledQuery(
-                sql, List.copyOf(columns), readSet, rerun, determinism.readsDates(), rewritten.decimals());
+                sql, List.copyOf(columns), readSet, keyColumns, Determinism.readsDates(program), rewritten.decimals());
     }
 
     /** Refuses a text that is not one query that SQLite accepts. */
     public static void check(Connection connection, String sql) {
-        new SqlCheck(connection, sql).compile();
+        SqlCheck.compile(connection, sql);
     }
 
     /** Returns the result columns that contain the keys of all tables read; empty if one is missing. */
-    private static List<Integer> keyColumns(DatabaseSchema schema, ReadSet readSet, Map<String, Integer> origins) {
+    private static List<Integer> keyColumns(
+            Connection connection, DatabaseSchema schema, ReadSet readSet, Map<String, Integer> origins)
+            throws SQLException {
         List<Integer> found = new ArrayList<>();
         for (String table : readSet.tables()) {
-            for (KeyColumn key : schema.table(table).map(Table::key).orElse(List.of())) {
+            for (Column key : schema.table(connection, table).map(Table::key).orElse(List.of())) {
                 Integer column = origins.get(SqlNames.lower(table + "." + key.name()));
                 if (column == null) {
                     return List.of();

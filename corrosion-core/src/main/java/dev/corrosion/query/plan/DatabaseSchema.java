@@ -1,16 +1,13 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.TableColumn;
-import dev.corrosion.sql.TimeType;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,36 +16,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Immutable snapshot of the schema of a database. */
+/** One version of the schema of a database. The connections that its methods get must see that version. Thread-safe. */
 public final class DatabaseSchema {
 
-    /** The schema table itself, whose root is always the first page. */
-    static final String SCHEMA_TABLE = "sqlite_schema";
+    /** Stands for an expression among the columns of an index. */
+    static final String EXPRESSION = "";
 
     /** The two tables of records that each replicated table has. No query on them is maintained. */
     private static final Pattern CLOCK = Pattern.compile("__corrosion_\\d+_(row|cell)");
 
     private final long version;
-    private final boolean utf8;
     private final Map<Long, String> owners = new HashMap<>();
-    private final Map<Long, Set<@Nullable String>> indexes = new HashMap<>();
+    private final Map<Long, Set<String>> indexes = new HashMap<>();
     private final Map<String, String> views = new HashMap<>();
-    private final Map<String, Table> tables = new HashMap<>();
+    private final Map<String, String> tableNames = new HashMap<>();
     private final Set<String> aggregates = new HashSet<>();
     private final Set<String> definitions = new HashSet<>();
 
-    private final Map<List<String>, Optional<Collation>> collations = new ConcurrentHashMap<>();
+    /** The tables that queries have used. */
+    private final Map<String, Table> tables = new ConcurrentHashMap<>();
 
-    private DatabaseSchema(long version, boolean utf8) {
+    private DatabaseSchema(long version) {
         this.version = version;
-        this.utf8 = utf8;
     }
 
     public static DatabaseSchema read(Connection connection) throws SQLException {
-        boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
-        DatabaseSchema catalog = new DatabaseSchema(PlainSql.number(connection, "PRAGMA schema_version"), utf8);
-        catalog.owners.put(1L, SCHEMA_TABLE);
-        List<String> names = new ArrayList<>();
+        DatabaseSchema catalog = new DatabaseSchema(PlainSql.number(connection, "PRAGMA schema_version"));
+        catalog.owners.put(1L, ReadSet.SCHEMA); // its root is always the first page
+        catalog.tableNames.put(ReadSet.SCHEMA, ReadSet.SCHEMA);
         PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {
             if (!row.getString(1).equals("trigger")) {
                 catalog.definitions.add(row.getLong(4) + " " + row.getString(5));
@@ -59,7 +54,7 @@ public final class DatabaseSchema {
                 catalog.owners.put(row.getLong(4), SqlNames.lower(row.getString(3)));
                 if (row.getString(1).equals("table")
                         && !CLOCK.matcher(row.getString(2)).matches()) {
-                    names.add(row.getString(2));
+                    catalog.tableNames.put(SqlNames.lower(row.getString(2)), row.getString(2));
                 }
             }
         });
@@ -71,15 +66,11 @@ public final class DatabaseSchema {
                 + " pragma_index_xinfo(s.name) i WHERE s.type = 'index' AND i.cid <> -1"
                 + " AND s.name NOT GLOB '__corrosion_[0-9]*'";
         PlainSql.forEach(connection, indexed, row -> {
-            String column = row.getString(2);
+            String column = Objects.requireNonNullElse(row.getString(2), EXPRESSION);
             catalog.indexes
                     .computeIfAbsent(row.getLong(1), root -> new HashSet<>())
-                    .add(column == null ? null : SqlNames.lower(column));
+                    .add(SqlNames.lower(column));
         });
-        names.add(SCHEMA_TABLE);
-        for (String name : names) {
-            catalog.tables.put(SqlNames.lower(name), table(connection, name));
-        }
         return catalog;
     }
 
@@ -91,18 +82,13 @@ public final class DatabaseSchema {
         return definitions.equals(other.definitions);
     }
 
-    /** Returns whether texts are ordered by their UTF-8 bytes. */
-    boolean utf8() {
-        return utf8;
-    }
-
     /** Returns the lower-case name of the table or index with this root page, or null. */
     @Nullable String ownerOf(long rootPage) {
         return owners.get(rootPage);
     }
 
-    /** Returns the lower-case columns of the index with this root page; null stands for an expression. */
-    Set<@Nullable String> indexed(long rootPage) {
+    /** Returns the lower-case columns of the index with this root page. */
+    Set<String> indexed(long rootPage) {
         return indexes.getOrDefault(rootPage, Set.of());
     }
 
@@ -111,60 +97,26 @@ public final class DatabaseSchema {
         return views.get(SqlNames.lower(name));
     }
 
-    public Optional<Table> table(String name) {
-        return Optional.ofNullable(tables.get(SqlNames.lower(name)));
-    }
-
-    /** Returns the collation of a column; empty if it is not built in. */
-    public Optional<Collation> collation(Connection connection, Table table, Column column) throws SQLException {
-        List<String> key = List.of(table.name(), column.name());
-        Optional<Collation> known = collations.get(key);
-        if (known == null) {
-            known = SortOrder.collations(
-                            connection, SqlNames.quote(table.name()), List.of(SqlNames.quote(column.name())))
-                    .map(all -> all.get(0));
-            collations.put(key, known);
+    public Optional<Table> table(Connection connection, String name) throws SQLException {
+        String declared = tableNames.get(SqlNames.lower(name));
+        if (declared != null && !tables.containsKey(declared)) {
+            tables.putIfAbsent(declared, Table.read(connection, declared));
         }
-        return known;
+        return Optional.ofNullable(declared).map(tables::get);
     }
 
     /** Returns whether a function is an aggregate. With two arguments, min and max are not. */
-    boolean isAggregate(String function, int arguments) {
-        return aggregates.contains(aggregate(function, arguments)) || aggregates.contains(aggregate(function, -1));
+    public boolean isAggregate(Expr.Call call) {
+        String function = Expressions.functionName(call);
+        return aggregates.contains(aggregate(function, call.arguments().size()))
+                || aggregates.contains(aggregate(function, -1));
+    }
+
+    public boolean hasAggregate(Node part) {
+        return part.all(Expr.Call.class).stream().anyMatch(this::isAggregate);
     }
 
     private static String aggregate(String function, int arguments) {
         return function + "/" + arguments;
-    }
-
-    private static Table table(Connection connection, String name) throws SQLException {
-        List<TableColumn> declared = TableColumn.read(connection, name);
-        boolean strict = TableColumn.hasStrictAny(connection, name, declared);
-        List<Column> columns = new ArrayList<>();
-        for (TableColumn column : declared) {
-            boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;
-            columns.add(new Column(
-                    column.name(),
-                    Affinity.of(column.type(), strict),
-                    hidden,
-                    column.generated(),
-                    TimeType.of(column.type())));
-        }
-        return new Table(name, List.copyOf(columns), key(connection, name, TableColumn.primaryKey(declared)));
-    }
-
-    private static List<KeyColumn> key(Connection connection, String table, List<TableColumn> parts)
-            throws SQLException {
-        if (parts.isEmpty()) {
-            return List.of();
-        }
-        List<String> names =
-                parts.stream().map(part -> SqlNames.quote(part.name())).toList();
-        Optional<List<Collation>> collations = SortOrder.collations(connection, SqlNames.quote(table), names);
-        List<KeyColumn> key = new ArrayList<>();
-        for (int i = 0; collations.isPresent() && i < parts.size(); i++) {
-            key.add(new KeyColumn(parts.get(i).name(), collations.get().get(i)));
-        }
-        return List.copyOf(key);
     }
 }

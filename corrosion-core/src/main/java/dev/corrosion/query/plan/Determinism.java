@@ -2,18 +2,17 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.query.plan.Program.Instruction;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
-import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TimeFunctions;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Rejects queries whose result may change without a change of rows: those that call a function of random numbers, the
@@ -33,119 +32,101 @@ final class Determinism {
             "current_timestamp",
             "load_extension");
 
-    private final String sql;
-    private final Program program;
+    /**
+     * A place at which a function is called.
+     *
+     * @param doubt the lower, the surer it is that this call reads the clock; 0 if it has no time, and so uses the current one
+     */
+    private record Call(SqlToken name, boolean isInView, int doubt) {}
 
-    Determinism(String sql, Program program) {
-        this.sql = sql;
-        this.program = program;
-    }
+    private Determinism() {}
 
     /** Returns whether a text {@code now} in a parameter may mean the current time. */
-    boolean readsDates() {
-        return program.instructions().stream().anyMatch(Determinism::isTime);
+    static boolean readsDates(Program program) {
+        return program.all("Function", "PureFunc").stream()
+                .anyMatch(call -> !times(call.function()).isEmpty());
     }
 
     /**
-     * Checks the query.
+     * Checks a query.
      *
-     * @param texts texts of the query and of the views that it uses
+     * @param texts text of the query, and then those of the views that it uses
      * @throws CorrosionException if the query is rejected
      */
-    void require(List<String> texts) {
-        for (Instruction step : program.instructions()) {
-            if (step.is("Function", "PureFunc") && NEVER.contains(SqlNames.lower(step.function()))) {
-                throw refuse(step.function(), texts);
+    static void require(Program program, List<String> texts) {
+        List<Instruction> called = program.all("Function", "PureFunc");
+        for (Instruction call : called) {
+            if (NEVER.contains(SqlNames.lower(call.function()))) {
+                throw refuse(call.function(), texts);
             }
         }
-        if (!readsDates()) {
-            return;
-        }
-        Set<Long> present = new HashSet<>();
-        for (Instruction step : program.instructions()) {
-            if (step.is("String8") && TimeFunctions.isNow(step.p4())) {
-                present.add(step.p2());
+        Set<Long> present = program.all("String8").stream()
+                .filter(step -> TimeFunctions.isNow(step.p4()))
+                .map(Instruction::p2)
+                .collect(Collectors.toSet());
+        for (Instruction call : called) {
+            if (times(call.function()).stream().anyMatch(index -> present.contains(call.p2() + index))) {
+                throw refuse(call.function(), texts);
             }
         }
-        for (Instruction step : program.instructions()) {
-            if (isTime(step) && usesPresent(step, present)) {
-                throw refuse(step.function(), texts);
-            }
-        }
-        for (String text : texts) {
-            for (Call call : calls(text)) {
-                if (call.omitsTime()) {
-                    throw refuse(call.name().name(), texts);
-                }
+        // The program does not show the number of arguments.
+        for (Call call : readsDates(program) ? calls(texts) : List.<Call>of()) {
+            if (call.doubt() == 0) {
+                throw refuse(call.name().name(), texts);
             }
         }
     }
 
-    private static boolean isTime(Instruction step) {
-        return step.is("Function", "PureFunc")
-                && !TimeFunctions.timeArguments(SqlNames.lower(step.function())).isEmpty();
+    private static List<Integer> times(String function) {
+        return TimeFunctions.timeArguments(SqlNames.lower(function));
     }
 
-    private static boolean usesPresent(Instruction call, Set<Long> present) {
-        return TimeFunctions.timeArguments(SqlNames.lower(call.function())).stream()
-                .anyMatch(index -> present.contains(call.p2() + index));
-    }
-
-    /** A call of one of the functions in question. */
-    private record Call(SqlToken name, List<Integer> times, List<List<SqlToken>> arguments) {
-
-        /** Without a time value, a function uses the current time. */
-        boolean omitsTime() {
-            return !times.isEmpty() && arguments.size() <= times.get(0);
-        }
-
-        /** Returns the number of tokens in the shortest time that contains {@code 'now'}. The lower, the surer it is the cause. */
-        int doubt() {
-            return omitsTime()
-                    ? 0
-                    : times.stream()
-                            .filter(index -> index < arguments.size())
-                            .map(arguments::get)
-                            .filter(time -> time.stream()
-                                    .anyMatch(token -> token.kind() == Kind.LITERAL
-                                            && TimeFunctions.isNow(token.text().replace("'", ""))))
-                            .mapToInt(List::size)
-                            .min()
-                            .orElse(Integer.MAX_VALUE);
-        }
-    }
-
-    private static List<Call> calls(String text) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(text);
+    /** Reads tokens, since a query without a syntax tree must be rejected too. */
+    private static List<Call> calls(List<String> texts) {
         List<Call> calls = new ArrayList<>();
-        for (int i = 0; i < tokens.size(); i++) {
-            String name = SqlNames.lower(tokens.get(i).name());
-            List<Integer> times = TimeFunctions.timeArguments(name);
-            if (TimeFunctions.KEYWORDS.containsKey(name)) {
-                calls.add(new Call(tokens.get(i), times, List.of()));
-            } else if ((!times.isEmpty() || NEVER.contains(name)) && SqlToken.isAt(tokens, i + 1, "(")) {
-                calls.add(new Call(tokens.get(i), times, Nesting.items(tokens, i + 1)));
+        for (int text = 0; text < texts.size(); text++) {
+            List<SqlToken> tokens = CachedSql.of(texts.get(text)).storedTokens();
+            for (int i = 0; i < tokens.size(); i++) {
+                String name = SqlNames.lower(tokens.get(i).name());
+                boolean isCalled = SqlToken.isAt(tokens, i + 1, "(");
+                if (TimeFunctions.KEYWORDS.containsKey(name) || (isCalled && NEVER.contains(name))) {
+                    calls.add(new Call(tokens.get(i), text > 0, Integer.MAX_VALUE));
+                } else if (isCalled && !times(name).isEmpty()) {
+                    calls.add(new Call(tokens.get(i), text > 0, doubt(times(name), Nesting.items(tokens, i + 1))));
+                }
             }
         }
         return calls;
     }
 
-    private static Optional<Call> likeliest(String function, List<String> texts) {
-        return texts.stream()
-                .flatMap(text -> calls(text).stream())
-                .filter(call -> SqlNames.same(call.name().name(), function))
-                .min(Comparator.comparingInt(Call::doubt));
+    /** Returns 0 without a time, and else the number of tokens in the shortest time that contains {@code 'now'}. */
+    private static int doubt(List<Integer> times, List<List<SqlToken>> arguments) {
+        if (arguments.size() <= times.get(0)) {
+            return 0;
+        }
+        return times.stream()
+                .filter(index -> index < arguments.size())
+                .map(arguments::get)
+                .filter(time -> time.stream().anyMatch(Determinism::isNow))
+                .mapToInt(List::size)
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private static boolean isNow(SqlToken token) {
+        return token.kind() == Kind.LITERAL && TimeFunctions.isNow(SqlNames.textOf(token.text()));
     }
 
     /** The program does not tell where a call is written, and the query may have harmless calls of the same function. */
-    private CorrosionException refuse(String function, List<String> texts) {
+    private static CorrosionException refuse(String function, List<String> texts) {
         String why =
                 function + " returns a different value each time although no row has changed, so the query cannot be"
                         + " subscribed to; pass the value as a parameter";
-        int least = likeliest(function, texts).map(Call::doubt).orElse(Integer.MAX_VALUE);
-        return likeliest(function, List.of(sql))
-                .filter(call -> call.doubt() <= least)
-                .map(call -> SqlPosition.refuse(sql, call.name().start(), why))
+        return calls(texts).stream()
+                .filter(call -> SqlNames.same(call.name().name(), function))
+                .min(Comparator.comparingInt(Call::doubt).thenComparing(Call::isInView))
+                .filter(call -> !call.isInView())
+                .map(call -> SqlCheck.refuse(texts.get(0), call.name().start(), why))
                 .orElseGet(() -> new CorrosionException("in a view used by the query: " + why));
     }
 }

@@ -6,14 +6,14 @@ import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.From;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.Select;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Analyses expressions in the syntax tree of a query. */
+/** What plans and routing both need to know about the nodes of a syntax tree. */
 public final class Expressions {
+
+    private static final Set<String> LIKELIHOODS = Set.of("likely", "unlikely", "likelihood");
 
     private Expressions() {}
 
@@ -21,49 +21,26 @@ public final class Expressions {
         return SqlNames.lower(call.name());
     }
 
-    /** Returns the table and column for a name; empty if it is something else, such as an alias or a rowid. */
-    static Optional<ResolvedColumn> resolve(Expr expression, List<FromTable> sources) {
-        if (!(expression.bare() instanceof Expr.Name name) || name.schema() != null) {
-            return Optional.empty();
-        }
-        List<ResolvedColumn> found = new ArrayList<>();
-        for (int i = 0; i < sources.size(); i++) {
-            FromTable source = sources.get(i);
-            if (name.table() == null || SqlNames.same(source.alias(), name.table())) {
-                Optional<Column> match = source.table().column(name.column());
-                if (match.isPresent()) {
-                    found.add(new ResolvedColumn(i, match.get()));
-                }
-            }
-        }
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    /** Returns whether an expression only tells the planner how likely its argument is. SQLite looks through it. */
+    public static boolean isLikelihood(Expr expression) {
+        return expression instanceof Expr.Call call && LIKELIHOODS.contains(functionName(call));
     }
 
-    /**
-     * Returns whether a condition without subqueries may refer to an optional table.
-     *
-     * @param aliases names that the query gives to its columns, in lower case
-     */
-    static boolean mayReferToOptional(Expr condition, List<FromTable> sources, Set<String> aliases) {
-        for (Expr.Name name : condition.all(Expr.Name.class)) {
-            boolean ofAnyTable = isRowid(name.column()) || isAlias(name, sources, aliases);
-            for (FromTable source : sources) {
-                boolean mayHave = name.table() == null
-                        ? ofAnyTable || source.table().column(name.column()).isPresent()
-                        : SqlNames.same(source.alias(), name.table());
-                if (source.optional() && mayHave) {
-                    return true;
-                }
+    /** Returns the names that a SELECT gives its columns, in lower case. */
+    public static Set<String> aliases(Select.Core core) {
+        Set<String> aliases = new HashSet<>();
+        for (Select.Result result : core.results()) {
+            if (result instanceof Select.ResultColumn column && column.alias() != null) {
+                aliases.add(SqlNames.lower(column.alias()));
             }
         }
-        return false;
+        return aliases;
     }
 
-    /** Returns whether a name is one that the query gives a column of its result, and that no table has. */
-    static boolean isAlias(Expr.Name name, List<FromTable> sources, Set<String> aliases) {
-        return name.table() == null
-                && aliases.contains(SqlNames.lower(name.column()))
-                && !FromTable.haveColumn(sources, name.column());
+    public static void requireMainSchema(From.Table table) {
+        if (table.schema() != null && !SqlNames.same("main", table.schema())) {
+            throw new NotFollowed(table.name() + " is not in the main schema");
+        }
     }
 
     /** Returns whether a part reads rows of its own. */
@@ -80,13 +57,6 @@ public final class Expressions {
     public static boolean isRowid(String name) {
         return name.equalsIgnoreCase("rowid") || name.equalsIgnoreCase("oid") || name.equalsIgnoreCase("_rowid_");
     }
-
-    /**
-     * Column of one of the sources.
-     *
-     * @param source position of its table
-     */
-    record ResolvedColumn(int source, Column column) {}
 
     /** Returns the parameter of an expression that marks it as a {@linkplain TimeSql#DATE date}; otherwise null. */
     public static Expr.@Nullable Parameter markedDate(Expr value) {

@@ -3,24 +3,23 @@ package dev.corrosion.query.plan;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Plan for queries with GROUP BY: the groups to which a changed row belonged or belongs are queried again.
  *
  * @param rows plan for the grouped rows, whose columns are the expressions of GROUP BY
- * @param select selected columns: those of the result, the expressions of GROUP BY, and those of ORDER BY
- * @param groupBy GROUP BY and HAVING as written
+ * @param all statement for all groups. It selects the result columns, the expressions of GROUP BY, and those of ORDER BY
+ * @param one statement for one group, whose expressions have the values of the last parameters
  * @param columns number of result columns
- * @param expressions expressions of GROUP BY
+ * @param expressions expressions of GROUP BY, in parentheses
  * @param collations their collations
  * @param indexed whether an index finds the rows of a group
  */
 public record GroupPlan(
         KeyedPlan rows,
-        String select,
-        String groupBy,
+        String all,
+        String one,
         int columns,
         List<String> expressions,
         List<Collation> collations,
@@ -30,26 +29,22 @@ public record GroupPlan(
 
     static GroupPlan of(Connection connection, DatabaseSchema catalog, SelectParts parts, int columns)
             throws SQLException {
-        Grouping grouping = new Grouping(connection, catalog, parts);
+        Grouping grouping = new Grouping(catalog, parts);
         List<String> expressions = grouping.expressions();
-        Ordering ordering = Ordering.of(connection, catalog, parts);
+        SortOrder order = SortOrder.of(connection, catalog, parts);
         grouping.requireDetermined();
-        List<Collation> collations = SortOrder.collations(connection, parts.from(), expressions)
-                .orElseThrow(() -> new NotFollowed("it groups by a constant, or by a collation of the application"));
-        List<String> selected = new ArrayList<>();
-        selected.add(parts.items());
-        expressions.forEach(expression -> selected.add("(" + expression + ")"));
-        selected.addAll(ordering.columns());
-        GroupPlan plan = new GroupPlan(
-                KeyedPlan.rowsOf(parts, expressions),
-                "SELECT " + String.join(", ", selected) + " FROM " + parts.from(),
-                grouping.clause(),
-                columns,
-                expressions,
-                collations,
-                ordering.order(),
-                false);
-        return plan.withIndex(connection);
+        List<Collation> collations = Collation.of(connection, parts.from().text(), expressions);
+        if (collations.contains(Collation.UNKNOWN)) {
+            throw new NotFollowed("it groups by a constant, or by a collation of the application");
+        }
+        KeyedPlan rows = KeyedPlan.selecting(parts, expressions, expressions.size(), SortOrder.NONE, List.of());
+        String select = parts.select(List.of(parts.texts(parts.core().results()), expressions, order.columns()));
+        String all = select + KeyedPlan.where(rows.conditions(), List.of()) + grouping.clause();
+        String one =
+                select + KeyedPlan.where(rows.conditions(), rows.comparisons(expressions, "IS")) + grouping.clause();
+        rows.requireAccepted(connection);
+        PlainSql.prepare(connection, all).close();
+        return new GroupPlan(rows, all, one, columns, expressions, collations, order, isSearched(connection, one));
     }
 
     @Override
@@ -58,45 +53,9 @@ public record GroupPlan(
     }
 
     @Override
-    public KeyedPlan rowsFollowed() {
-        return rows;
-    }
-
-    @Override
     public String reason() {
         return "it groups rows, so the groups of changed rows are queried again"
                 + (indexed ? "" : ", by reading the tables: no index finds the rows of a group");
-    }
-
-    @Override
-    public List<String> statements() {
-        List<String> statements = new ArrayList<>(rows.statements());
-        statements.add(all());
-        statements.add(one());
-        return statements;
-    }
-
-    /** Returns the statement for all groups. */
-    public String all() {
-        return select + (rows.where() == null ? "" : " WHERE " + rows.where()) + groupBy;
-    }
-
-    /** Returns the statement for one group, whose expressions have the values of the last parameters. */
-    public String one() {
-        List<String> conditions = new ArrayList<>();
-        if (rows.where() != null) {
-            conditions.add(rows.where());
-        }
-        for (int i = 0; i < expressions.size(); i++) {
-            conditions.add("(" + expressions.get(i) + ") IS ?" + (rows.parameters() + i + 1));
-        }
-        return select + " WHERE " + String.join(" AND ", conditions) + groupBy;
-    }
-
-    /** Returns this plan with SQLite's answer for {@link #indexed}. */
-    private GroupPlan withIndex(Connection connection) throws SQLException {
-        boolean found = isSearched(connection, one());
-        return new GroupPlan(rows, select, groupBy, columns, expressions, collations, order, found);
     }
 
     /** Returns whether indexes find the rows of a statement. */

@@ -1,99 +1,98 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.syntax.Expr;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plan for queries whose rows are identified by the keys of their tables: the rows affected by a changed table row are
  * queried by its key.
  *
- * @param select selected columns: those of the result, the keys of all tables, and those of ORDER BY
- * @param where condition in parentheses; null without one
+ * @param select query without conditions for the result columns, the keys of all tables, and the terms of ORDER BY
+ * @param conditions the WHERE clause in parentheses, if there is one
  * @param columns number of result columns
  * @param parameters highest parameter number of the query
  * @param order order of the rows
- * @param joinedWhere conditions that do not depend on optional tables; null without one
+ * @param selectJoined query without conditions for only the keys of all tables
+ * @param joinedConditions conditions that do not depend on optional tables
  * @param joinedSeparately whether optional rows may be joined without being visible, so that the result does not show
  *     which rows are joined
  * @param copied the columns of the result, if it has a row for each row of one table and only copies its values; else empty
  */
 public record KeyedPlan(
         String select,
-        String from,
-        @Nullable String where,
+        List<String> conditions,
         List<FromTable> sources,
         int columns,
         int parameters,
         SortOrder order,
-        @Nullable String joinedWhere,
+        String selectJoined,
+        List<String> joinedConditions,
         boolean joinedSeparately,
         List<Column> copied)
         implements Plan {
 
     static KeyedPlan of(Connection connection, DatabaseSchema catalog, SelectParts parts, int columns)
             throws SQLException {
-        if (parts.core().having() != null || Aggregates.isIn(parts.parsed().tree(), catalog)) {
+        if (parts.core().having() != null || catalog.hasAggregate(parts.parsed().tree())) {
             throw new NotFollowed("an aggregate without GROUP BY is one row, made of all rows");
         }
-        Ordering ordering = Ordering.of(connection, catalog, parts);
-        List<String> selected = new ArrayList<>();
-        selected.add(parts.items());
-        parts.sources().forEach(source -> selected.add(source.keys()));
-        selected.addAll(ordering.columns());
-        return selecting(parts, selected, columns, ordering.order(), parts.copied());
+        SortOrder order = SortOrder.of(connection, catalog, parts);
+        KeyedPlan plan = selecting(parts, parts.texts(parts.core().results()), columns, order, copied(parts));
+        plan.requireAccepted(connection);
+        return plan;
     }
 
-    /** Returns a plan for the rows that a query groups, with the given expressions as columns. */
-    static KeyedPlan rowsOf(SelectParts parts, List<String> expressions) {
-        List<String> selected = new ArrayList<>();
-        expressions.forEach(expression -> selected.add("(" + expression + ")"));
-        parts.sources().forEach(source -> selected.add(source.keys()));
-        return selecting(parts, selected, expressions.size(), SortOrder.NONE, List.of());
-    }
-
-    private static KeyedPlan selecting(
-            SelectParts parts, List<String> selected, int columns, SortOrder order, List<Column> copied) {
-        List<String> independent = new ArrayList<>();
-        boolean separately = splitWhere(parts, independent);
+    /** Returns a plan for the rows of a query, with the given results. */
+    static KeyedPlan selecting(
+            SelectParts parts, List<String> results, int columns, SortOrder order, List<Column> copied) {
+        FromClause from = parts.from();
+        List<String> keys = from.sources().stream()
+                .flatMap(source -> source.keys().stream())
+                .toList();
+        Expr where = parts.core().where();
+        List<String> independent = parts.conjuncts().stream()
+                .filter(conjunct -> !from.mayUseOptional(conjunct))
+                .map(conjunct -> "(" + parts.text(conjunct) + ")")
+                .toList();
+        int parameters = parts.parsed().tree().all(Expr.Parameter.class).stream()
+                .mapToInt(Expr.Parameter::number)
+                .max()
+                .orElse(0);
         return new KeyedPlan(
-                "SELECT " + String.join(", ", selected) + " FROM ",
-                parts.from(),
-                parts.where(),
-                parts.sources(),
+                parts.select(List.of(results, keys, order.columns())),
+                where == null ? List.of() : List.of("(" + parts.text(where) + ")"),
+                from.sources(),
                 columns,
-                parts.parameters(),
+                parameters,
                 order,
-                independent.isEmpty() ? null : String.join(" AND ", independent),
-                separately,
+                parts.select(List.of(keys)),
+                independent,
+                independent.size() < parts.conjuncts().size(),
                 copied);
     }
 
-    /** Collects the conditions that do not depend on optional tables. Returns whether there are others. */
-    private static boolean splitWhere(SelectParts parts, List<String> independent) {
-        boolean depends = false;
-        for (Expr conjunct : parts.conjuncts()) {
-            if (Expressions.mayReferToOptional(conjunct, parts.sources(), parts.aliases())) {
-                depends = true;
-            } else {
-                independent.add("(" + parts.parsed().text(conjunct) + ")");
-            }
-        }
-        return depends;
+    private static List<Column> copied(SelectParts parts) {
+        List<FromTable> sources = parts.from().sources();
+        List<Column> columns = parts.outputs().stream()
+                .map(SelectParts.Output::column)
+                .filter(column -> column != null && !column.generated())
+                .toList();
+        boolean copies = sources.size() == 1
+                && parts.core().where() == null
+                && parts.order().isEmpty()
+                && columns.size() == parts.outputs().size()
+                && sources.get(0).table().key().stream().allMatch(key -> key.collation() == Collation.BINARY);
+        return copies ? columns : List.of();
     }
 
     @Override
     public int tier() {
         return sources.size() == 1 ? 1 : 2;
-    }
-
-    @Override
-    public KeyedPlan rowsFollowed() {
-        return this;
     }
 
     @Override
@@ -105,8 +104,8 @@ public record KeyedPlan(
         return "each row of it comes from one row of " + sources.get(0).table().name();
     }
 
-    @Override
-    public List<String> statements() {
+    /** Has SQLite check in advance all statements that the plan may execute. */
+    void requireAccepted(Connection connection) throws SQLException {
         List<String> statements = new ArrayList<>(List.of(all(), of(required())));
         for (int i = 0; i < sources.size(); i++) {
             statements.add(of(List.of(i)));
@@ -114,7 +113,9 @@ public record KeyedPlan(
         if (joinedSeparately) {
             statements.addAll(List.of(allJoined(), joinedOf(required())));
         }
-        return statements;
+        for (String statement : statements) {
+            PlainSql.prepare(connection, statement).close();
+        }
     }
 
     /**
@@ -130,12 +131,12 @@ public record KeyedPlan(
 
     /** Returns the statement for all rows. */
     public String all() {
-        return select + from + (where == null ? "" : " WHERE " + where);
+        return select + where(conditions, List.of());
     }
 
     /** Returns the statement for the rows with certain keys of these tables, which are the last parameters. */
     public String of(List<Integer> restricted) {
-        return select + from + " WHERE " + (where == null ? "" : where + " AND ") + keysAre(restricted);
+        return select + where(conditions, keysAre(restricted));
     }
 
     /**
@@ -143,25 +144,31 @@ public record KeyedPlan(
      * all tables.
      */
     public String allJoined() {
-        return joined() + (joinedWhere == null ? "" : " WHERE " + joinedWhere);
+        return selectJoined + where(joinedConditions, List.of());
     }
 
     public String joinedOf(List<Integer> restricted) {
-        return joined() + " WHERE " + (joinedWhere == null ? "" : joinedWhere + " AND ") + keysAre(restricted);
+        return selectJoined + where(joinedConditions, keysAre(restricted));
     }
 
-    private String joined() {
-        return "SELECT "
-                + String.join(", ", sources.stream().map(FromTable::keys).toList()) + " FROM " + from;
+    private List<String> keysAre(List<Integer> restricted) {
+        List<String> keys = new ArrayList<>();
+        restricted.forEach(position -> keys.addAll(sources.get(position).keys()));
+        return comparisons(keys, "=");
     }
 
-    private String keysAre(List<Integer> restricted) {
-        List<String> conditions = new ArrayList<>();
-        int parameter = 1;
-        for (int position : restricted) {
-            conditions.add(sources.get(position).keyIs(parameters + parameter));
-            parameter += sources.get(position).table().key().size();
+    /** Compares expressions with the parameters after those of the query. */
+    List<String> comparisons(List<String> expressions, String operator) {
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < expressions.size(); i++) {
+            all.add(expressions.get(i) + " " + operator + " ?" + (parameters + i + 1));
         }
-        return String.join(" AND ", conditions);
+        return all;
+    }
+
+    static String where(List<String> conditions, List<String> further) {
+        List<String> all = new ArrayList<>(conditions);
+        all.addAll(further);
+        return all.isEmpty() ? "" : " WHERE " + String.join(" AND ", all);
     }
 }

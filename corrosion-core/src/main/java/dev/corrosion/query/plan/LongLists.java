@@ -1,8 +1,8 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ public record LongLists(String shortSql, Map<String, String> lists) {
         if (sql.length() < MAX_VALUES || isShortened(sql)) {
             return new LongLists(sql, Map.of());
         }
-        List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
+        List<SqlToken> tokens = CachedSql.of(sql).tokens();
         Map<String, String> lists = new HashMap<>();
         StringBuilder text = new StringBuilder();
         int copied = 0;

@@ -1,6 +1,5 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
@@ -51,10 +50,5 @@ public record ParsedSelect(ParsedSql sql, Select tree, List<String> columns) {
     /** Returns the original text of a part. */
     public String text(Node part) {
         return sql.text(part);
-    }
-
-    /** Returns a text by which parts are compared. */
-    String normal(Node part) {
-        return SqlToken.normalize(sql.tokens(part));
     }
 }

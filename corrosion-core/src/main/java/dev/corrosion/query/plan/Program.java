@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /** Program to which SQLite compiled a query, as shown by EXPLAIN. It tells what a query really does. */
 record Program(List<Instruction> instructions) {
@@ -15,21 +15,12 @@ record Program(List<Instruction> instructions) {
     private static final int INSTRUCTION_BYTES = 128;
 
     /** Instruction of the program: "The SQLite Bytecode Engine". */
-    record Instruction(
-            String opcode,
-            long p1,
-            long p2,
-            long p3,
-            @Nullable String p4) {
-        boolean is(String... opcodes) {
-            return List.of(opcodes).contains(opcode);
-        }
+    record Instruction(String opcode, long p1, long p2, long p3, String p4) {
 
         /** Returns the name of the called function, without the number of its arguments. */
         String function() {
-            String name = Objects.requireNonNullElse(p4, "");
-            int open = name.indexOf('(');
-            return open < 0 ? name : name.substring(0, open);
+            int open = p4.indexOf('(');
+            return open < 0 ? p4 : p4.substring(0, open);
         }
     }
 
@@ -44,13 +35,20 @@ record Program(List<Instruction> instructions) {
                     row.getLong("p1"),
                     row.getLong("p2"),
                     row.getLong("p3"),
-                    row.getString("p4")));
+                    Objects.requireNonNullElse(row.getString("p4"), "")));
         });
         return new Program(List.copyOf(instructions));
     }
 
+    List<Instruction> all(String... opcodes) {
+        Set<String> wanted = Set.of(opcodes);
+        return instructions.stream()
+                .filter(step -> wanted.contains(step.opcode()))
+                .toList();
+    }
+
     boolean writes() {
-        return instructions.stream().anyMatch(step -> step.is("OpenWrite", "ParseSchema", "Destroy", "SetCookie"))
-                || instructions.stream().anyMatch(step -> step.is("Transaction") && step.p2() != 0);
+        return !all("OpenWrite", "ParseSchema", "Destroy", "SetCookie").isEmpty()
+                || all("Transaction").stream().anyMatch(step -> step.p2() != 0);
     }
 }

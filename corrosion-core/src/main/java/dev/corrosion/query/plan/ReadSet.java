@@ -1,10 +1,14 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.query.plan.Program.Instruction;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,24 +42,20 @@ public record ReadSet(Map<String, Set<String>> columns, boolean everything) {
                 || (read != null && (written == null || !Collections.disjoint(written, read)));
     }
 
-    static ReadSet of(Program program, DatabaseSchema catalog, ReferencedNames names) {
+    static ReadSet of(Connection connection, Program program, DatabaseSchema catalog, ReferencedNames names)
+            throws SQLException {
         Map<String, Set<String>> tables = new TreeMap<>();
-        boolean everything = false;
-        for (Instruction step : program.instructions()) {
-            if (step.is("VOpen")) {
-                everything = true;
-            } else if (step.is("OpenRead", "ReopenIdx")) {
-                String owner = step.p3() == 0 ? catalog.ownerOf(step.p2()) : null;
-                if (owner == null) {
-                    everything = true; // belongs to another schema, such as temp
-                } else {
-                    Set<@Nullable String> indexed = catalog.indexed(step.p2());
-                    Set<String> columns = tables.computeIfAbsent(owner, name -> names.columnsOf(name, catalog));
-                    // the index determines the order in which rows are read, which some queries show
-                    for (String column : indexed) {
-                        columns.addAll(column == null ? ReferencedNames.all(owner, catalog) : Set.of(column));
-                    }
-                }
+        boolean everything = !program.all("VOpen").isEmpty();
+        for (Instruction step : program.all("OpenRead", "ReopenIdx")) {
+            String owner = step.p3() == 0 ? catalog.ownerOf(step.p2()) : null;
+            if (owner == null) {
+                everything = true; // belongs to another schema, such as temp
+            } else {
+                List<Column> declared =
+                        catalog.table(connection, owner).map(Table::columns).orElse(List.of());
+                // the index determines the order in which rows are read, which some queries show
+                List<String> read = names.among(declared, catalog.indexed(step.p2()));
+                tables.computeIfAbsent(owner, name -> new TreeSet<>()).addAll(read);
             }
         }
         return new ReadSet(tables, everything);

@@ -1,18 +1,18 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * All words of a query and of the views that it uses, in lower case. A column can only be read if its name is among
- * them, or if something selects all columns of a table. Syntax is ignored, so it cannot be misinterpreted.
+ * them, or if something selects all columns of a table. Syntax is ignored, so it cannot be misinterpreted, and a query without
+ * a syntax tree has its names too.
  */
 final class ReferencedNames {
 
@@ -31,37 +31,26 @@ final class ReferencedNames {
         return names;
     }
 
-    /** Returns the texts of the query and its views. */
+    /** Returns the text of the query, and then those of its views. */
     List<String> texts() {
         return texts;
     }
 
-    /** Returns the columns of a table that may be read. */
-    Set<String> columnsOf(String table, DatabaseSchema catalog) {
-        Set<String> read = new TreeSet<>();
-        boolean generated = false;
-        for (Column column : catalog.table(table).map(Table::columns).orElse(List.of())) {
-            String name = SqlNames.lower(column.name());
-            if (words.contains(name)) {
-                read.add(name);
-                generated |= column.generated(); // computed from columns that the query need not name
-            }
-        }
-        return allColumns || generated ? all(table, catalog) : read;
-    }
-
-    /** Returns all columns of a table. */
-    static Set<String> all(String table, DatabaseSchema catalog) {
-        Set<String> all = new TreeSet<>();
-        catalog.table(table)
-                .map(Table::columns)
-                .orElse(List.of())
-                .forEach(column -> all.add(SqlNames.lower(column.name())));
-        return all;
+    /** Returns the columns of a table that may be read, along with those of an index. */
+    List<String> among(List<Column> columns, Set<String> indexed) {
+        // Expressions and generated columns are computed from columns that the query need not name.
+        boolean readsAll = allColumns
+                || indexed.contains(DatabaseSchema.EXPRESSION)
+                || columns.stream()
+                        .anyMatch(column -> column.generated() && words.contains(SqlNames.lower(column.name())));
+        return columns.stream()
+                .map(column -> SqlNames.lower(column.name()))
+                .filter(name -> readsAll || words.contains(name) || indexed.contains(name))
+                .toList();
     }
 
     private void add(String sql, DatabaseSchema catalog) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
+        List<SqlToken> tokens = CachedSql.of(sql).storedTokens();
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
             if (token.is("*") && !isCount(tokens, i)) {

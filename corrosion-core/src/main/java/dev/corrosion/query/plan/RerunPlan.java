@@ -1,22 +1,7 @@
 package dev.corrosion.query.plan;
 
-import java.util.List;
-
-/**
- * Plan that executes the whole query again.
- *
- * @param columns names of the result columns
- * @param keyColumns result columns with the complete primary key of every table read; otherwise empty
- */
-public record RerunPlan(String sql, List<String> columns, List<Integer> keyColumns, String reason) implements Plan {
-
-    public RerunPlan because(String why) {
-        return new RerunPlan(
-                sql,
-                columns,
-                keyColumns,
-                "it runs again as a whole when something that it reads has changed, because " + why);
-    }
+/** Plan that executes the whole query again. */
+public record RerunPlan(String because) implements Plan {
 
     @Override
     public int tier() {
@@ -24,7 +9,7 @@ public record RerunPlan(String sql, List<String> columns, List<Integer> keyColum
     }
 
     @Override
-    public List<String> statements() {
-        return List.of(sql);
+    public String reason() {
+        return "it runs again as a whole when something that it reads has changed, because " + because;
     }
 }

@@ -1,7 +1,6 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.SubscriptionPlan;
-import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
@@ -9,7 +8,10 @@ import dev.corrosion.sql.syntax.Operator;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the result columns that show by what a plan identifies its rows. */
@@ -18,48 +20,42 @@ public final class ResultKey {
 
     public static SubscriptionPlan.@Nullable Key of(
             Connection connection, DatabaseSchema catalog, CompiledQuery query, Plan plan) throws SQLException {
-        KeyedPlan rows = plan.rowsFollowed();
-        if (rows == null) {
-            List<Integer> columns = query.rerun().keyColumns();
-            return columns.isEmpty() ? null : new SubscriptionPlan.Key(columns);
+        if (plan instanceof RerunPlan) {
+            return query.keyColumns().isEmpty() ? null : new SubscriptionPlan.Key(query.keyColumns());
         }
         // SQLite decides whether two expressions are the same: they compile to the same program.
         List<Program> outputs = new ArrayList<>();
-        SelectParts parts = SelectParts.of(catalog, ParsedSelect.parse(query.sql()));
+        SelectParts parts = SelectParts.of(connection, catalog, query.sql());
         for (SelectParts.Output output : parts.outputs()) {
-            outputs.add(Program.of(connection, "SELECT " + output.expression() + " FROM " + rows.from()));
+            outputs.add(Program.of(
+                    connection,
+                    "SELECT " + output.expression() + " FROM " + parts.from().text()));
         }
         List<Integer> columns = new ArrayList<>();
         for (String expression : plan instanceof GroupPlan groups ? groups.expressions() : varyingKeys(parts)) {
-            columns.add(outputs.indexOf(Program.of(connection, "SELECT " + expression + " FROM " + rows.from())));
+            columns.add(outputs.indexOf(Program.of(
+                    connection, "SELECT " + expression + " FROM " + parts.from().text())));
         }
         return columns.contains(-1) ? null : new SubscriptionPlan.Key(List.copyOf(columns));
     }
 
     /** Returns the key columns of all tables, except for those that a condition fixes. */
     private static List<String> varyingKeys(SelectParts parts) {
-        List<Expressions.ResolvedColumn> fixed = new ArrayList<>();
+        Set<String> fixed = new HashSet<>();
         for (Expr conjunct : parts.conjuncts()) {
             Expr condition = conjunct.bare();
             Node value =
                     isOneTime(parts.parsed(), condition) ? condition.children().get(0) : fixedBy(condition);
-            if (value instanceof Expr expression) {
-                Expressions.resolve(expression, parts.sources()).ifPresent(fixed::add);
-            }
+            parts.from().resolve(value).ifPresent(column -> fixed.add(column.sql()));
         }
+        List<FromTable> sources = parts.from().sources();
+        List<String> tables = sources.stream().map(FromTable::tableName).toList();
         List<String> keys = new ArrayList<>();
-        for (int i = 0; i < parts.sources().size(); i++) {
-            FromTable source = parts.sources().get(i);
-            boolean repeated = parts.sources().stream()
-                            .filter(other -> other.tableName().equals(source.tableName()))
-                            .count()
-                    > 1;
-            for (KeyColumn key : source.table().key()) {
-                Column column = source.table().column(key.name()).orElseThrow();
-                if (source.optional() || repeated || !fixed.contains(new Expressions.ResolvedColumn(i, column))) {
-                    keys.add(SqlNames.quote(source.alias()) + "." + SqlNames.quote(key.name()));
-                }
-            }
+        for (FromTable source : sources) {
+            boolean mayBeFixed = !source.optional() && Collections.frequency(tables, source.tableName()) == 1;
+            source.keys().stream()
+                    .filter(key -> !(mayBeFixed && fixed.contains(key)))
+                    .forEach(keys::add);
         }
         return keys;
     }

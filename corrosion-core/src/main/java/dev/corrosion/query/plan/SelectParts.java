@@ -1,15 +1,16 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.plan.Expressions.ResolvedColumn;
-import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.syntax.Expr;
-import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.Select;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outputs columns of the result, with {@code *} expanded
  */
-public record SelectParts(
-        ParsedSelect parsed, Select.Core core, String from, List<FromTable> sources, List<Output> outputs) {
+record SelectParts(ParsedSelect parsed, Select.Core core, FromClause from, List<Output> outputs) {
 
     /**
      * Column of the result.
@@ -36,43 +36,31 @@ public record SelectParts(
             @Nullable Column column) {}
 
     /** @throws NotFollowed if the query is something else */
-    static SelectParts of(DatabaseSchema catalog, ParsedSelect parsed) {
+    static SelectParts of(Connection connection, DatabaseSchema catalog, String sql) throws SQLException {
+        ParsedSelect parsed = ParsedSelect.parse(sql);
         Select.Core core = requireSimple(parsed);
-        From from = core.from();
-        if (from == null) {
-            throw new NotFollowed("it reads no table");
-        }
-        List<FromTable> sources = FromClause.read(from, catalog, aliases(core));
-        SelectParts parts = new SelectParts(parsed, core, parsed.text(from), sources, outputs(parsed, core, sources));
-        parts.conjuncts().forEach(condition -> parts.requireNoAlias(condition, "its conditions use "));
+        FromClause from = FromClause.of(connection, catalog, parsed, core);
+        SelectParts parts = new SelectParts(parsed, core, from, outputs(parsed, core, from));
+        parts.conjuncts().forEach(condition -> from.requireNoAlias(condition, "its conditions use "));
         // In a shorter query, SQLite would refuse another name, but take a quoted one for a text.
-        from.all(Expr.Name.class).stream()
+        Objects.requireNonNull(core.from()).all(Expr.Name.class).stream()
                 .filter(Expr.Name::isQuoted)
-                .forEach(name -> parts.requireNoAlias(name, "its conditions use "));
+                .forEach(name -> from.requireNoAlias(name, "its conditions use "));
         return parts;
     }
 
-    /** See {@link KeyedPlan#copied}. */
-    List<Column> copied() {
-        List<Column> columns = outputs.stream()
-                .map(Output::column)
-                .filter(column -> column != null && !column.generated())
-                .toList();
-        boolean copies = sources.size() == 1
-                && core.where() == null
-                && order().isEmpty()
-                && columns.size() == outputs.size()
-                && sources.get(0).table().key().stream().allMatch(key -> key.collation() == Collation.BINARY);
-        return copies ? columns : List.of();
+    String text(Node part) {
+        return parsed.text(part);
     }
 
-    String items() {
-        return String.join(", ", core.results().stream().map(parsed::text).toList());
+    List<String> texts(List<? extends Node> parts) {
+        return parts.stream().map(parsed::text).toList();
     }
 
-    /** Returns the condition in parentheses; null if there is none. */
-    @Nullable String where() {
-        return core.where() == null ? null : "(" + parsed.text(core.where()) + ")";
+    /** Returns a query of the tables without conditions, which selects these lists of columns. */
+    String select(List<List<String>> columns) {
+        return "SELECT " + columns.stream().flatMap(List::stream).collect(Collectors.joining(", ")) + " FROM "
+                + from.text();
     }
 
     /** Returns the conditions that AND joins in the WHERE clause. */
@@ -84,13 +72,42 @@ public record SelectParts(
         return parsed.tree().order();
     }
 
-    /** Returns the highest parameter number; all have the form {@code ?1}. */
-    int parameters() {
-        return ParameterNumbers.ofSqlite(parsed.sql().tokens(parsed.tree())).count();
+    /**
+     * Returns a term of ORDER BY or GROUP BY without its COLLATE clauses, as SQLite sees it when it checks for the number or name of
+     * a result column.
+     *
+     * @throws NotFollowed if the term is a number or name in an unsupported form
+     */
+    static Expr bareTerm(Expr term) {
+        Expr at = term.bare();
+        while (at instanceof Expr.Collate collate) {
+            at = collate.value().bare();
+        }
+        Expr unsigned = at;
+        while (unsigned instanceof Expr.Unary sign) {
+            unsigned = sign.operand().bare();
+        }
+        if (at instanceof Expr.Unary && unsigned instanceof Expr.Literal) {
+            throw new NotFollowed("it orders or groups by a number with a sign");
+        }
+        if (Expressions.isLikelihood(at)) {
+            throw new NotFollowed("it orders or groups by a likelihood");
+        }
+        return at;
     }
 
-    Set<String> aliases() {
-        return aliases(core);
+    /** Returns the column of the result whose number or name a term is, if any. */
+    @Nullable Output output(Expr term) {
+        int position = Expressions.position(term);
+        if (position > 0 && position <= outputs.size()) {
+            return outputs.get(position - 1);
+        }
+        return term instanceof Expr.Name name && name.table() == null
+                ? outputs.stream()
+                        .filter(one -> SqlNames.same(name.column(), one.alias()))
+                        .findFirst()
+                        .orElse(null)
+                : null;
     }
 
     private static Select.Core requireSimple(ParsedSelect parsed) {
@@ -118,61 +135,46 @@ public record SelectParts(
             throw new NotFollowed("it has a subquery");
         }
         for (Expr.Call call : statement.all(Expr.Call.class)) {
-            if (!call.order().isEmpty() && !Aggregates.isSortedJsonList(parsed, call)) {
+            if (!call.order().isEmpty() && !isSortedJsonList(parsed, call)) {
                 throw new NotFollowed("it has an aggregate with an order");
             }
         }
         return core;
     }
 
-    /** Returns the names that a SELECT gives its columns, in lower case. */
-    public static Set<String> aliases(Select.Core core) {
-        Set<String> aliases = new HashSet<>();
-        for (Select.Result result : core.results()) {
-            if (result instanceof Select.ResultColumn column && column.alias() != null) {
-                aliases.add(SqlNames.lower(column.alias()));
-            }
-        }
-        return aliases;
+    /**
+     * Returns whether a call has the form {@code json_group_array(json_array(...) ORDER BY json_array(...))} with the same
+     * expression twice. Elements that sort as equal are then the same text, so the order of reading has no effect.
+     */
+    private static boolean isSortedJsonList(ParsedSelect parsed, Expr.Call call) {
+        return Expressions.functionName(call).equals("json_group_array")
+                && call.order().size() == 1
+                && call.arguments().size() == 1
+                && call.arguments().get(0).bare() instanceof Expr.Call array
+                && Expressions.functionName(array).equals("json_array")
+                && !array.has(Expr.Collate.class)
+                && tokens(parsed, call.arguments().get(0))
+                        .equals(tokens(parsed, call.order().get(0)));
     }
 
-    private static List<Output> outputs(ParsedSelect parsed, Select.Core core, List<FromTable> sources) {
+    private static List<String> tokens(ParsedSelect parsed, Node part) {
+        return parsed.sql().tokens(part).stream().map(SqlToken::text).toList();
+    }
+
+    private static List<Output> outputs(ParsedSelect parsed, Select.Core core, FromClause from) {
         List<Output> outputs = new ArrayList<>();
         for (Select.Result result : core.results()) {
             if (result instanceof Select.ResultColumn item) {
-                Column column = Expressions.resolve(item.value(), sources)
-                        .map(ResolvedColumn::column)
+                Column column = from.resolve(item.value())
+                        .map(FromClause.Reference::column)
                         .orElse(null);
                 outputs.add(new Output(parsed.text(item.value()), item.value(), item.alias(), column));
-                continue;
-            }
-            String table = ((Select.AllColumns) result).table();
-            for (FromTable source : sources) {
-                if (table == null || SqlNames.same(table, source.alias())) {
-                    source.table().columns().stream()
-                            .filter(column -> !column.hidden())
-                            .map(column -> new Output(
-                                    SqlNames.quote(source.alias()) + "." + SqlNames.quote(column.name()),
-                                    null,
-                                    column.name(),
-                                    column))
-                            .forEach(outputs::add);
-                }
+            } else if (result instanceof Select.AllColumns star) {
+                from.all(star.table())
+                        .forEach(one -> outputs.add(
+                                new Output(one.sql(), null, one.column().name(), one.column())));
             }
         }
         return List.copyOf(outputs);
-    }
-
-    boolean isAlias(Expr.Name name) {
-        return Expressions.isAlias(name, sources, aliases());
-    }
-
-    /** Refuses an expression that would lose its meaning in a query with other columns. {@code use} begins the reason. */
-    void requireNoAlias(Expr expression, String use) {
-        for (Expr.Name name : expression.all(Expr.Name.class)) {
-            if (isAlias(name)) {
-                throw new NotFollowed(use + name.column() + ", a name that it gives itself");
-            }
-        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.store.sqlite.rewrite.TimeTexts;
@@ -10,12 +9,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Condition {@code column = constant} or {@code column IN (constants)}.
- *
- * @param collation collation of the comparison
- */
-record Equality(Column column, Collation collation, List<Constant> constants) {
+/** Condition {@code column = constant} or {@code column IN (constants)}. */
+record Equality(Column column, List<Constant> constants) {
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]{1,18}");
 
@@ -51,10 +46,10 @@ record Equality(Column column, Collation collation, List<Constant> constants) {
         for (Constant constant : constants) {
             Object given = constant.in(parameters);
             Object value = converted(given);
-            if ((value == null && given != null) || !collation.isExact(value)) {
+            if ((value == null && given != null) || !column.collation().isExact(value)) {
                 return Optional.empty();
             }
-            values.add(collation.canonical(value));
+            values.add(column.collation().canonical(value));
         }
         return Optional.of(values);
     }

@@ -1,11 +1,7 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.plan.Aggregates;
-import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.Expressions;
 import dev.corrosion.query.plan.LongLists;
-import dev.corrosion.query.plan.NotFollowed;
-import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
@@ -14,7 +10,6 @@ import dev.corrosion.sql.syntax.From;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.Operator;
 import dev.corrosion.sql.syntax.Select;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,19 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds the equalities in the expressions of one SELECT. Each expression must be passed once, so that its subqueries are analysed. */
 final class ExpressionFacts {
 
-    /** Analyses the sources of rows within expressions. */
-    interface Subqueries {
-        /** Analyses a subquery. Of a scalar one, only the first row counts. */
-        Relation select(Select subquery, boolean scalar) throws SQLException;
-
-        Relation table(From.Table table) throws SQLException;
-    }
-
-    private final Connection connection;
-    private final DatabaseSchema catalog;
-    private final ParsedSelect parsed;
+    private final TableUses analysis;
     private final NameScope scope;
-    private final Subqueries subqueries;
 
     boolean hasAggregate;
 
@@ -48,17 +32,9 @@ final class ExpressionFacts {
     /** Whether an aggregate may belong to an outer SELECT, as it does if it names only that SELECT's columns. */
     boolean mayAggregateOuterRows;
 
-    ExpressionFacts(
-            Connection connection,
-            DatabaseSchema catalog,
-            ParsedSelect parsed,
-            NameScope scope,
-            Subqueries subqueries) {
-        this.connection = connection;
-        this.catalog = catalog;
-        this.parsed = parsed;
+    ExpressionFacts(TableUses analysis, NameScope scope) {
+        this.analysis = analysis;
         this.scope = scope;
-        this.subqueries = subqueries;
     }
 
     /** Returns what holds if a condition is true. */
@@ -74,8 +50,7 @@ final class ExpressionFacts {
             return nullable(test.value()).is(literal(null));
         }
         if (at instanceof Expr.In in && !in.negated()) {
-            List<Operand> left = row(in.value());
-            return in.members() instanceof Expr.Parentheses list ? inList(left, list) : inSelect(left, in.members());
+            return in(row(in.value()), in.members());
         }
         if (at instanceof Expr.Unary not && not.prefix() == Expr.Unary.Prefix.NOT) {
             return value(not.operand()).hasTruth(false);
@@ -84,7 +59,7 @@ final class ExpressionFacts {
             return Objects.equals(truth(at), false) ? Facts.NEVER : value(at).hasTruth(true);
         }
         if (at instanceof Expr.Exists exists) {
-            return subqueries.select(exists.select(), false).facts();
+            return analysis.subquery(exists.select(), scope, false).facts();
         }
         visit(at);
         return Facts.NONE;
@@ -132,51 +107,37 @@ final class ExpressionFacts {
         return new Operand.Constants(List.of(new Equality.Constant(value, 0)));
     }
 
-    private Facts inSelect(List<Operand> left, Node members) throws SQLException {
-        List<List<Operand>> listed = members instanceof Select select ? constantRows(select) : List.of();
-        if (!listed.isEmpty()) {
-            return inRows(left, listed, false);
+    private Facts in(List<Operand> left, Node members) throws SQLException {
+        List<? extends Expr> items = members instanceof Expr.Parentheses list ? list.items() : constantRows(members);
+        if (items == null) {
+            Relation right = analysis.subquery(members, scope, false);
+            return right.facts()
+                    .and(equal(
+                            left,
+                            right.columns().stream().map(Relation.Output::value).toList()));
         }
-        Relation right = members instanceof Select select
-                ? subqueries.select(select, false)
-                : subqueries.table((From.Table) members);
-        return right.facts()
-                .and(equal(
-                        left,
-                        right.columns().stream().map(Relation.Output::value).toList()));
-    }
-
-    /** Returns the rows of a VALUES that has nothing but parameters and literals; otherwise none. */
-    private List<List<Operand>> constantRows(Select select) throws SQLException {
-        if (select.children().size() > 1
-                || !(select.terms().get(0) instanceof Select.Values values)
-                || values.rows().size() > LongLists.MAX_VALUES) {
-            return List.of();
-        }
-        List<List<Operand>> rows = new ArrayList<>();
-        for (Expr.Parentheses items : values.rows()) {
-            List<Operand> row = new ArrayList<>();
-            for (Expr item : items.items()) {
-                if (!(item instanceof Expr.Parameter || item instanceof Expr.Literal)) {
-                    return List.of();
-                }
-                row.add(constant(item));
-            }
-            rows.add(row);
-        }
-        return rows;
-    }
-
-    private Facts inList(List<Operand> left, Expr.Parentheses list) throws SQLException {
-        if (list.items().size() > LongLists.MAX_VALUES) {
-            visit(list);
+        if (items.size() > LongLists.MAX_VALUES) {
+            visit(members);
             return Facts.NONE;
         }
         List<List<Operand>> rows = new ArrayList<>();
-        for (Expr item : list.items()) {
+        for (Expr item : items) {
             rows.add(row(item));
         }
-        return rows.isEmpty() ? Facts.NEVER : inRows(left, rows, LongLists.isShortened(parsed.text(list)));
+        return rows.isEmpty()
+                ? Facts.NEVER
+                : inRows(left, rows, LongLists.isShortened(scope.place.parsed().text(members)));
+    }
+
+    /** Returns the rows of a VALUES that has nothing but parameters and literals; otherwise null. */
+    private static @Nullable List<Expr.Parentheses> constantRows(Node members) {
+        if (members.children().size() != 1 || !(members.children().get(0) instanceof Select.Values values)) {
+            return null;
+        }
+        boolean areConstant = values.rows().stream()
+                .flatMap(row -> row.items().stream())
+                .allMatch(item -> item instanceof Expr.Parameter || item instanceof Expr.Literal);
+        return areConstant ? values.rows() : null;
     }
 
     /** Compares each column on its own, so that lists of any length give the same condition. */
@@ -250,7 +211,7 @@ final class ExpressionFacts {
                     : new Operand.Constants(constant(date).values(), true);
         }
         if (at instanceof Expr.Subquery scalar) {
-            Relation relation = subqueries.select(scalar.select(), true);
+            Relation relation = analysis.subquery(scalar.select(), scope, true);
             return relation.columns().size() == 1 ? relation.column(0).nullUnless(relation.facts()) : Operand.unknown();
         }
         visit(at);
@@ -262,21 +223,19 @@ final class ExpressionFacts {
                 constant instanceof Expr.Parameter parameter
                         ? List.of(new Equality.Constant(null, parameter.number()))
                         : PlainSql.list(
-                                connection,
-                                "SELECT " + parsed.text(constant),
+                                analysis.connection,
+                                "SELECT " + scope.place.parsed().text(constant),
                                 row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
     }
 
     /** Looks for subqueries, aggregates and windows in a part whose value does not matter. */
     void visit(@Nullable Node part) throws SQLException {
-        if (part instanceof Select subquery) {
-            subqueries.select(subquery, true);
-        } else if (part instanceof From.Table table) {
-            subqueries.table(table);
+        if (part instanceof Select || part instanceof From.Table) {
+            analysis.subquery(part, scope, true);
         } else if (part instanceof Expr.Name name) {
             value(name);
         } else if (part instanceof Select.Window window) {
-            requirePlain(window);
+            analysis.requirePlain(window);
             partitions.add(
                     !window.partition().isEmpty() && window.partition().get(0) instanceof Expr.Name name
                             ? value(name)
@@ -286,17 +245,10 @@ final class ExpressionFacts {
             for (Node child : part.children()) {
                 visit(child);
             }
-            if (part instanceof Expr.Call call && call.over() == null && Aggregates.is(call, catalog)) {
+            if (part instanceof Expr.Call call && call.over() == null && analysis.catalog.isAggregate(call)) {
                 hasAggregate = true;
                 mayAggregateOuterRows |= resolved == scope.resolved && call.has(Expr.Name.class);
             }
-        }
-    }
-
-    /** Refuses a part that is not analysed, if it depends on other rows than the present one. */
-    void requirePlain(Node part) {
-        if (Expressions.hasSubquery(part) || Aggregates.isIn(part, catalog)) {
-            throw new NotFollowed("it has a subquery or an aggregate in a window, in VALUES or in a table function");
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Expressions;
+import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.syntax.Select;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +26,14 @@ final class NameScope {
         }
     }
 
+    /** A text, and the common tables that are visible at a place in it. */
+    record Place(
+            ParsedSelect parsed,
+            List<Select.CommonTable> tables,
+            @Nullable Place outer) {}
+
+    final Place place;
+    final @Nullable NameScope outer;
     final List<Source> sources = new ArrayList<>();
 
     /** Number of sources that are joined so far. An ON may name later ones, of which nothing is known yet. */
@@ -32,11 +42,11 @@ final class NameScope {
     /** Number of names that were found in the sources. */
     int resolved;
 
-    private final @Nullable NameScope outer;
     private final Set<String> aliases;
 
     /** @param aliases lower-case names that the SELECT gives its result columns */
-    NameScope(@Nullable NameScope outer, Set<String> aliases) {
+    NameScope(Place place, @Nullable NameScope outer, Set<String> aliases) {
+        this.place = place;
         this.outer = outer;
         this.aliases = aliases;
     }

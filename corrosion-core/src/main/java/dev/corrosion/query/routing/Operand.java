@@ -41,11 +41,11 @@ sealed interface Operand {
     /** A column of a compound such as {@code SELECT ?1 UNION SELECT friend FROM ...}. */
     record Either(Constants constants, Stored stored) implements Operand {}
 
-    record Origin(TableUse use, Column column, Collation collation) {
+    record Origin(TableUse use, Column column) {
 
         /** Returns whether SQLite compares both columns by one collation, and converts no value. Equal times may have different texts. */
         boolean comparesWith(Origin other) {
-            return collation == other.collation
+            return column.collation() == other.column.collation()
                     && kind() == other.kind()
                     && (column.time() == null || other.column.time() == null);
         }
@@ -66,9 +66,9 @@ sealed interface Operand {
     /** Returns a column of a compound SELECT. */
     default Operand union(Operand other) {
         if (this instanceof Stored left && other instanceof Stored right) {
-            Origin first = left.origins.get(0);
-            Origin second = right.origins.get(0);
-            if (first.collation == second.collation && first.column.affinity() == second.column.affinity()) {
+            Column first = left.origins.get(0).column;
+            Column second = right.origins.get(0).column;
+            if (first.collation() == second.collation() && first.affinity() == second.affinity()) {
                 return new Stored(
                         Stream.concat(left.origins.stream(), right.origins.stream())
                                 .toList(),
@@ -91,8 +91,7 @@ sealed interface Operand {
         for (Origin origin : stored.origins) {
             if (other instanceof Constants constants
                     && !(constants.date && origin.column.time() == TimeType.TIMESTAMP)) {
-                facts = facts.and(Facts.of(
-                        new Facts.Equal(origin.use, new Equality(origin.column, origin.collation, constants.values))));
+                facts = facts.and(Facts.of(new Facts.Equal(origin.use, new Equality(origin.column, constants.values))));
             } else if (other instanceof Stored joined && origin.comparesWith(joined.origins.get(0))) {
                 for (Origin partner : joined.origins) {
                     facts = facts.and(Facts.of(new Facts.Join(origin, partner)));

@@ -21,13 +21,9 @@ public final class RoutedColumns {
 
     RoutedColumns(StatementCache statements, Table table, Collection<Column> columns) {
         this.statements = statements;
-        List<Column> key = table.key().stream()
-                .map(part -> table.column(part.name()).orElseThrow())
-                .toList();
-        this.lookup = ColumnLookup.of(
-                table,
-                key,
-                columns.stream().filter(column -> !key.contains(column)).toList());
+        List<Column> others =
+                columns.stream().filter(column -> !table.key().contains(column)).toList();
+        this.lookup = ColumnLookup.of(table, table.key(), others);
     }
 
     Table table() {

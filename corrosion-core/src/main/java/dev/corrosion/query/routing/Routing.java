@@ -3,7 +3,6 @@ package dev.corrosion.query.routing;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.NotFollowed;
-import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.Table;
 import java.sql.Connection;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -33,11 +31,11 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
     public record Route(Table table, RowCondition condition) {}
 
     /** Finds the conditions of a query. */
-    public static Routing of(Connection connection, DatabaseSchema catalog, Supplier<ParsedSelect> text, ReadSet read)
+    public static Routing of(Connection connection, DatabaseSchema catalog, String sql, ReadSet read)
             throws SQLException {
         String obstacle;
         try {
-            return of(connection, TableUses.of(connection, catalog, text.get()), read);
+            return of(connection, TableUses.of(connection, catalog, sql), read);
         } catch (NotFollowed e) {
             obstacle = String.valueOf(e.getMessage());
         } catch (StackOverflowError e) {
@@ -59,15 +57,9 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         }
         // The analysis has seen all virtual tables, and these read only their arguments.
         ReadSet known = new ReadSet(read.columns(), false);
-        return new Routing(
-                known,
-                new Shape(
-                        known.tables(),
-                        known.everything(),
-                        routes,
-                        conditions.slots().size()),
-                conditions.slots(),
-                "no equality restricts all its uses of the table");
+        Shape shape =
+                new Shape(known.tables(), false, routes, conditions.slots().size());
+        return new Routing(known, shape, conditions.slots(), "no equality restricts all its uses of the table");
     }
 
     /** Says for each table whether its writes are routed; completes "writes are ...". */

@@ -1,6 +1,5 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface RowCondition {
 
     /** The column has one of the values of a slot. */
-    record Equal(Column column, Collation collation, int slot) implements RowCondition {}
+    record Equal(Column column, int slot) implements RowCondition {}
 
     /** A slot has this canonical value, as in {@code ?1 IS NULL OR room = ?1}. */
     record SlotIs(int slot, @Nullable Object value) implements RowCondition {}
@@ -30,8 +29,7 @@ sealed interface RowCondition {
      * @param own columns of this row, in the order of those by which the lookup searches
      * @param indexed whether an index serves the lookup
      */
-    record Joined(
-            List<Column> own, List<Collation> collations, ColumnLookup lookup, boolean indexed, RowCondition partner)
+    record Joined(List<Column> own, ColumnLookup lookup, boolean indexed, RowCondition partner)
             implements RowCondition {}
 
     /** All parts hold. Joins come last, since they must read */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RowConditions {
 
     /** Compares a parameter without converting it. */
-    private static final Column UNTYPED = new Column("", Affinity.BLOB, false, false, null);
+    private static final Column UNTYPED = new Column("", Affinity.BLOB, Collation.BINARY, false, null);
 
     private final Connection connection;
     private final ReadSet readSet;
@@ -64,7 +64,7 @@ final class RowConditions {
             for (Facts.Fact fact : facts) {
                 if (fact instanceof Facts.Is test) {
                     parts.add(new RowCondition.SlotIs(
-                            slot(new Equality(UNTYPED, Collation.BINARY, List.of(test.constant()))), test.value()));
+                            slot(new Equality(UNTYPED, List.of(test.constant()))), test.value()));
                 }
             }
             parts.addAll(conditions(use, facts, new HashSet<>(Set.of(use))));
@@ -83,8 +83,7 @@ final class RowConditions {
         Map<TableUse, List<Facts.Join>> joins = new LinkedHashMap<>();
         for (Facts.Fact fact : facts) {
             if (fact instanceof Facts.Equal equal && equal.use() == use) {
-                Equality equality = equal.equality();
-                parts.add(new RowCondition.Equal(equality.column(), equality.collation(), slot(equality)));
+                parts.add(new RowCondition.Equal(equal.equality().column(), slot(equal.equality())));
             } else if (fact instanceof Facts.Truth truth && truth.origin().use() == use) {
                 parts.add(new RowCondition.Truth(truth.origin().column(), truth.value()));
             } else if (fact instanceof Facts.Join join && join.uses().contains(use)) {
@@ -121,11 +120,7 @@ final class RowConditions {
             indexed.put(lookup.sql(), searched);
         }
         return new RowCondition.Joined(
-                joins.stream().map(join -> join.one().column()).toList(),
-                joins.stream().map(join -> join.one().collation()).toList(),
-                lookup,
-                searched,
-                partner);
+                joins.stream().map(join -> join.one().column()).toList(), lookup, searched, partner);
     }
 
     private int slot(Equality equality) {

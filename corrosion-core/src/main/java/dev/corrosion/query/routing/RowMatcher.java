@@ -156,8 +156,9 @@ final class RowMatcher<Q> {
             if (RowVersions.ABSENT.equals(value)) {
                 return new BitSet();
             }
-            return equal.collation().isExact(value)
-                    ? index.slot(equal.slot()).find(equal.collation().canonical(value), candidates)
+            Collation collation = equal.column().collation();
+            return collation.isExact(value)
+                    ? index.slot(equal.slot()).find(collation.canonical(value), candidates)
                     : candidates;
         }
         if (condition instanceof RowCondition.Truth truth) {
@@ -188,7 +189,7 @@ final class RowMatcher<Q> {
 
     private BitSet follow(RowCondition.Joined join, RowVersions.Version row, BitSet candidates, long ceiling)
             throws SQLException {
-        List<Object> values = values(join, join.own(), row);
+        List<Object> values = values(join.own(), row);
         if (values == null || values.isEmpty()) {
             return values == null ? candidates : new BitSet();
         }
@@ -293,7 +294,7 @@ final class RowMatcher<Q> {
         for (RowVersions row : rows) {
             RowVersions.Version before = row.row().table().equals(table) ? row.before() : null;
             if (before != null) {
-                List<Object> values = values(join, join.lookup().by(), before);
+                List<Object> values = values(join.lookup().by(), before);
                 (values == null
                                 ? partners.unknown
                                 : partners.former.computeIfAbsent(values, first -> new ArrayList<>()))
@@ -318,16 +319,14 @@ final class RowMatcher<Q> {
     }
 
     /** Returns the canonical values of one side of a join; empty if they equal nothing, and null if they are unknown. */
-    private static @Nullable List<Object> values(
-            RowCondition.Joined join, List<Column> columns, RowVersions.Version row) throws SQLException {
+    private static @Nullable List<Object> values(List<Column> columns, RowVersions.Version row) throws SQLException {
         List<Object> values = new ArrayList<>(columns.size());
-        for (int i = 0; i < columns.size(); i++) {
-            Collation collation = join.collations().get(i);
-            Object value = collation.canonical(row.get(columns.get(i)));
+        for (Column column : columns) {
+            Object value = column.collation().canonical(row.get(column));
             if (value == null || RowVersions.ABSENT.equals(value)) {
                 return List.of();
             }
-            if (!collation.isExact(value)) {
+            if (!column.collation().isExact(value)) {
                 return null;
             }
             values.add(value);

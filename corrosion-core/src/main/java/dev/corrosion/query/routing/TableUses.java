@@ -1,16 +1,17 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.plan.BareTerm;
+import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.Expressions;
 import dev.corrosion.query.plan.NotFollowed;
 import dev.corrosion.query.plan.ParsedSelect;
-import dev.corrosion.query.plan.SelectParts;
 import dev.corrosion.query.plan.Table;
+import dev.corrosion.query.routing.NameScope.Place;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
@@ -36,14 +37,8 @@ final class TableUses {
     /** Table functions that read nothing but their arguments. */
     private static final Set<String> PURE_FUNCTIONS = Set.of("json_each", "json_tree", "jsonb_each", "jsonb_tree");
 
-    /** A text, and the common tables that are visible at a place in it. */
-    private record Place(
-            ParsedSelect parsed,
-            List<Select.CommonTable> tables,
-            @Nullable Place outer) {}
-
-    private final Connection connection;
-    private final DatabaseSchema catalog;
+    final Connection connection;
+    final DatabaseSchema catalog;
     private final List<TableUse> uses = new ArrayList<>();
 
     /** Common tables that are being analysed, and whether each has turned out to be recursive. */
@@ -60,19 +55,19 @@ final class TableUses {
     }
 
     /** @throws NotFollowed if the query may read something else */
-    static List<TableUse> of(Connection connection, DatabaseSchema catalog, ParsedSelect parsed) throws SQLException {
+    static List<TableUse> of(Connection connection, DatabaseSchema catalog, String sql) throws SQLException {
         TableUses analysis = new TableUses(connection, catalog);
-        analysis.statement(parsed);
+        analysis.statement(sql);
         return analysis.uses;
     }
 
-    private Relation statement(ParsedSelect parsed) throws SQLException {
+    private Relation statement(String sql) throws SQLException {
+        ParsedSelect parsed = ParsedSelect.parse(sql);
         return select(parsed.tree(), new Place(parsed, List.of(), null), null).renamed(parsed.columns());
     }
 
     private Relation select(Select select, Place around, @Nullable NameScope outer) throws SQLException {
         Place place = select.with().isEmpty() ? around : new Place(around.parsed(), select.with(), around);
-        ExpressionFacts withoutTables = expressions(place, new NameScope(null, Set.of()));
         int first = uses.size();
         // The ORDER BY of a compound can only repeat result columns.
         List<Select.SortKey> order = select.compounds().isEmpty() ? select.order() : List.of();
@@ -82,12 +77,12 @@ final class TableUses {
             if (term instanceof Select.Core core) {
                 terms.add(core(core, order, place, outer));
             } else {
-                withoutTables.requirePlain(term);
+                requirePlain(term);
                 terms.add(Relation.UNKNOWN);
             }
         }
         if (select.limit() != null) {
-            withoutTables.visit(select.limit());
+            new ExpressionFacts(this, new NameScope(place, null, Set.of())).visit(select.limit());
             TableUse.isolate(since(first));
         }
         Relation all = terms.stream().reduce(Relation::union).orElseThrow();
@@ -99,11 +94,11 @@ final class TableUses {
     private Relation core(Select.Core core, List<Select.SortKey> order, Place place, @Nullable NameScope outer)
             throws SQLException {
         int first = uses.size();
-        Set<String> aliases = SelectParts.aliases(core);
+        Set<String> aliases = Expressions.aliases(core);
         aliases.forEach(TableUses::requireNoTruth);
-        NameScope scope = new NameScope(outer, aliases);
-        ExpressionFacts expressions = expressions(place, scope);
-        Facts joined = core.from() == null ? Facts.NONE : from(core.from(), place, outer, scope, expressions);
+        NameScope scope = new NameScope(place, outer, aliases);
+        ExpressionFacts expressions = new ExpressionFacts(this, scope);
+        Facts joined = core.from() == null ? Facts.NONE : from(core.from(), scope, expressions);
         Facts facts = joined.and(expressions.whenTrue(core.where()));
         List<TableUse> input = since(first);
 
@@ -116,7 +111,7 @@ final class TableUses {
             groups.add(position > 0 ? rows.column(position - 1) : expressions.value(term));
         }
         expressions.visit(core.having());
-        core.windows().forEach(expressions::requirePlain);
+        core.windows().forEach(this::requirePlain);
         for (Select.SortKey key : order) {
             expressions.visit(key);
         }
@@ -188,8 +183,7 @@ final class TableUses {
                 name = column.column();
                 known &= !Expressions.isRowid(name);
             } else if (name == null) {
-                known &= !(bare instanceof Expr.Collate)
-                        && !(bare instanceof Expr.Call call && BareTerm.isLookedThrough(call));
+                known &= !(bare instanceof Expr.Collate) && !Expressions.isLikelihood(bare);
             }
             outputs.add(new Relation.Output(name, expressions.value(bare)));
         }
@@ -197,13 +191,11 @@ final class TableUses {
     }
 
     /** Fills the scope, and returns what holds for each joined row. */
-    private Facts from(
-            From clause, Place place, @Nullable NameScope outer, NameScope scope, ExpressionFacts expressions)
-            throws SQLException {
+    private Facts from(From clause, NameScope scope, ExpressionFacts expressions) throws SQLException {
         List<List<TableUse>> within = new ArrayList<>();
         for (From.Item item : clause.items()) {
             int first = uses.size();
-            scope.sources.add(source(item.source(), place, outer));
+            scope.sources.add(source(item.source(), scope.place, scope.outer));
             within.add(since(first));
         }
         scope.joined = 1;
@@ -291,9 +283,7 @@ final class TableUses {
     private Relation named(From.Table named, Place place) throws SQLException {
         countPart();
         String name = named.name();
-        if (named.schema() != null && !SqlNames.same("main", named.schema())) {
-            throw new NotFollowed(name + " is not in the main schema");
-        }
+        Expressions.requireMainSchema(named);
         for (Place at = place; at != null && named.schema() == null; at = at.outer()) {
             for (Select.CommonTable common : at.tables()) {
                 if (SqlNames.same(name, common.name())) {
@@ -303,16 +293,16 @@ final class TableUses {
         }
         String view = catalog.view(name);
         if (view != null) {
-            return statement(ParsedSelect.parse(view));
+            return statement(view);
         }
-        Optional<Table> table = catalog.table(name);
+        Optional<Table> table = catalog.table(connection, name);
         if (table.isPresent()) {
             return table(table.get());
         }
         if (!PURE_FUNCTIONS.contains(SqlNames.lower(name))) {
             throw new NotFollowed(name + " is not an ordinary table");
         }
-        expressions(place, new NameScope(null, Set.of())).requirePlain(named);
+        requirePlain(named);
         return Relation.UNKNOWN;
     }
 
@@ -323,13 +313,10 @@ final class TableUses {
         for (Column column : table.columns()) {
             requireNoTruth(column.name());
             boolean isStored = !column.generated() || !UserSql.computes(connection, table.name(), column.name());
-            columns.add(new Relation.Output(
-                    column.name(),
-                    catalog.collation(connection, table, column)
-                            .filter(collation -> isStored)
-                            .<Operand>map(collation -> new Operand.Stored(
-                                    List.of(new Operand.Origin(use, column, collation)), Facts.NONE, false))
-                            .orElse(Operand.unknown())));
+            Operand value = isStored && column.collation() != Collation.UNKNOWN
+                    ? new Operand.Stored(List.of(new Operand.Origin(use, column)), Facts.NONE, false)
+                    : Operand.unknown();
+            columns.add(new Relation.Output(column.name(), value));
         }
         return new Relation(columns, Facts.of(new Facts.Present(use)));
     }
@@ -347,28 +334,25 @@ final class TableUses {
                 : relation;
     }
 
-    private ExpressionFacts expressions(Place place, NameScope scope) {
-        return new ExpressionFacts(connection, catalog, place.parsed(), scope, new ExpressionFacts.Subqueries() {
-            @Override
-            public Relation select(Select subquery, boolean scalar) throws SQLException {
-                int first = uses.size();
-                depth++;
-                Relation relation = TableUses.this.select(subquery, place, scope);
-                depth--;
-                if (scalar) {
-                    TableUse.isolate(since(first));
-                }
-                return relation;
-            }
+    /** Analyses a query or a table in an expression. Of a scalar one, only the first row counts. */
+    Relation subquery(Node rows, NameScope scope, boolean scalar) throws SQLException {
+        int first = uses.size();
+        depth++;
+        Relation relation = rows instanceof Select select
+                ? select(select, scope.place, scope)
+                : named((From.Table) rows, scope.place);
+        depth--;
+        if (scalar) {
+            TableUse.isolate(since(first));
+        }
+        return relation;
+    }
 
-            @Override
-            public Relation table(From.Table table) throws SQLException {
-                depth++;
-                Relation relation = named(table, place);
-                depth--;
-                return relation;
-            }
-        });
+    /** Refuses a part that is not analysed, if it depends on other rows than the present one. */
+    void requirePlain(Node part) {
+        if (Expressions.hasSubquery(part) || catalog.hasAggregate(part)) {
+            throw new NotFollowed("it has a subquery or an aggregate in a window, in VALUES or in a table function");
+        }
     }
 
     private List<TableUse> since(int first) {

@@ -1,6 +1,6 @@
 package dev.corrosion.query.rows;
 
-import dev.corrosion.query.plan.KeyColumn;
+import dev.corrosion.query.plan.Column;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -15,21 +15,16 @@ public final class Keys {
     private Keys() {}
 
     /** Returns the object for a key; null if it contains NULL or a text that cannot be compared exactly. */
-    public static @Nullable Object canonical(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
+    public static @Nullable Object canonical(List<Column> columns, List<? extends @Nullable Object> values) {
         if (columns.size() != values.size()) {
             throw new IllegalArgumentException("a key of " + columns.size() + " columns cannot have " + values.size());
         }
-        for (int i = 0; i < columns.size(); i++) {
-            Object value = values.get(i);
-            if (value == null || !columns.get(i).collation().isExact(value)) {
-                return null;
-            }
-        }
-        return of(columns, values);
+        Object key = of(columns, values);
+        return isExact(columns, key) ? key : null;
     }
 
     /** Returns the object for a key that is only stored: NULLs and inexact texts remain unchanged. */
-    public static Object of(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
+    public static Object of(List<Column> columns, List<? extends @Nullable Object> values) {
         if (columns.size() == 1) {
             Object value = columns.get(0).collation().canonical(values.get(0));
             return value == null ? Absent.KEY : value;
@@ -42,7 +37,7 @@ public final class Keys {
     }
 
     /** Returns whether rows can be looked up with this key. */
-    public static boolean isExact(List<KeyColumn> columns, Object key) {
+    public static boolean isExact(List<Column> columns, Object key) {
         if (columns.size() == 1) {
             return key != Absent.KEY && columns.get(0).collation().isExact(key);
         }
@@ -57,7 +52,7 @@ public final class Keys {
     }
 
     /** Returns the values for a lookup. */
-    public static List<?> values(List<KeyColumn> columns, Object key) {
+    public static List<?> values(List<Column> columns, Object key) {
         return columns.size() == 1 ? List.of(key) : (List<?>) key;
     }
 
