@@ -11,28 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Groups affected by changes, each with all its current rows. Not thread-safe. */
 final class Affected {
 
-    /** Current rows of a group, and the last transaction that changed it. */
-    static final class Group {
-        private final List<@Nullable Object[]> rows;
-        private @Nullable Cause cause;
-        private int order;
-
-        private Group(List<@Nullable Object[]> rows) {
-            this.rows = rows;
-        }
-
-        List<@Nullable Object[]> rows() {
-            return rows;
-        }
-
-        @Nullable Cause cause() {
-            return cause;
-        }
-
-        int order() {
-            return order;
-        }
-    }
+    /** Current rows of a group, and its last change. */
+    record Group(List<@Nullable Object[]> rows, ChangedRows.Key last) {}
 
     private final Map<Object, Group> groups = new LinkedHashMap<>();
 
@@ -50,10 +30,9 @@ final class Affected {
      * @param rows all current rows; ignored if they are already known
      */
     void add(Object group, List<@Nullable Object[]> rows, ChangedRows.Key change) {
-        Group known = groups.computeIfAbsent(group, key -> new Group(rows));
-        if (change.order() >= known.order) {
-            known.order = change.order();
-            known.cause = change.cause();
+        Group known = groups.putIfAbsent(group, new Group(rows, change));
+        if (known != null && change.order() >= known.last().order()) {
+            groups.put(group, new Group(known.rows(), change));
         }
     }
 

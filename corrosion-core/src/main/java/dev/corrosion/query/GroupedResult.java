@@ -45,13 +45,12 @@ final class GroupedResult implements KeptResult {
     private static final class Step {
         private final List<@Nullable Object> values;
         private int growth;
-        private @Nullable Cause cause;
-        private int order;
-        private List<KeptRow> before = List.of();
+        private ChangedRows.Key last;
         private List<KeptRow> now = List.of();
 
-        Step(List<@Nullable Object> values) {
+        Step(List<@Nullable Object> values, ChangedRows.Key last) {
             this.values = values;
+            this.last = last;
         }
     }
 
@@ -114,8 +113,8 @@ final class GroupedResult implements KeptResult {
         Diff diff = new Diff(ids);
         steps.forEach((key, step) -> {
             Group group = groups.get(key);
-            step.before = group == null || group.told == null ? List.of() : List.of(group.told);
-            step.now = diff.group(step.before, step.now, step.cause);
+            List<KeptRow> before = group == null || group.told == null ? List.of() : List.of(group.told);
+            step.now = diff.group(before, step.now, step.last.cause());
         });
         size += diff.growth();
         steps.forEach(this::keep);
@@ -162,10 +161,9 @@ final class GroupedResult implements KeptResult {
 
     private static Step step(
             Map<Object, Step> steps, Object key, List<@Nullable Object> values, Affected.Group change) {
-        Step step = steps.computeIfAbsent(key, added -> new Step(values));
-        if (change.order() >= step.order) {
-            step.order = change.order();
-            step.cause = change.cause();
+        Step step = steps.computeIfAbsent(key, added -> new Step(values, change.last()));
+        if (change.last().order() >= step.last.order()) {
+            step.last = change.last();
         }
         return step;
     }

@@ -136,7 +136,12 @@ final class KeyedResult implements KeptResult {
             for (@Nullable Object[] values : affected.rows()) {
                 read.add(KeptRow.read(0, query, values, rows.layout().optionalKeys(values), plan.order()));
             }
-            now.put(group, diff.group(rows.groups().getOrDefault(group, List.of()), read, affected.cause()));
+            now.put(
+                    group,
+                    diff.group(
+                            rows.groups().getOrDefault(group, List.of()),
+                            read,
+                            affected.last().cause()));
         });
         if (size + diff.growth() > run.maxRows()) {
             throw run.tooMany();
