@@ -142,6 +142,8 @@ class QueryEngineTest {
                 "SELECT id, random() FROM services | line 1, column 12: random returns a different value",
                 "SELECT * FROM services WHERE port < unixepoch('now') | line 1, column 37: unixepoch",
                 "SELECT id, strftime('%s') FROM services | line 1, column 12: strftime",
+                "SELECT id, date(*) FROM services | line 1, column 12: date",
+                "SELECT id, unixepoch(ALL) FROM services | line 1, column 12: unixepoch",
                 "SELECT current_timestamp | line 1, column 8: current_timestamp",
                 "SELECT changes() | line 1, column 8: changes",
                 "SELECT * FROM lucky | in a view used by the query: random",

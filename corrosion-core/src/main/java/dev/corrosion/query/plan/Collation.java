@@ -91,7 +91,7 @@ public enum Collation {
 
     /**
      * Returns whether the canonical value has the described properties. It does not for text in which the driver
-     * replaced invalid characters, and for NOCASE, which ignores everything after a NUL character.
+     * replaced invalid characters, for an unknown collation, and for NOCASE, which ignores everything after a NUL character.
      */
     public boolean isExact(@Nullable Object value) {
         return !(value instanceof String text)

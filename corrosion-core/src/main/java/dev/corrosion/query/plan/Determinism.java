@@ -65,11 +65,13 @@ final class Determinism {
                 .map(Instruction::p2)
                 .collect(Collectors.toSet());
         for (Instruction call : called) {
-            if (times(call.function()).stream().anyMatch(index -> present.contains(call.p2() + index))) {
+            long firstArgument = call.p2(); // 0 without any, as in date(*)
+            if (times(call.function()).stream()
+                    .anyMatch(index -> firstArgument == 0 || present.contains(firstArgument + index))) {
                 throw refuse(call.function(), texts);
             }
         }
-        // The program does not show the number of arguments.
+        // The program does not show that strftime has only a format.
         for (Call call : readsDates(program) ? calls(texts) : List.<Call>of()) {
             if (call.doubt() == 0) {
                 throw refuse(call.name().name(), texts);
