@@ -21,7 +21,7 @@ public record SortOrder(List<Term> terms) implements Comparator<@Nullable Object
 
         int compare(@Nullable Object one, @Nullable Object other) {
             int ascending = collation.compare(one, other);
-            boolean isReversed = one == null || other == null ? nullsLast : descending;
+            boolean isReversed = (one == null || other == null) ? nullsLast : descending;
             return isReversed ? -ascending : ascending;
         }
     }
