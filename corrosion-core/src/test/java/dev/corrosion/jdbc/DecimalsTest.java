@@ -8,7 +8,6 @@ import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.UserSql;
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -137,6 +136,7 @@ class DecimalsTest {
                 "%1$s * %1$s - 0.5",
                 "n * 0.5 + 0 * %s",
                 "%1$s * n - n * %1$s",
+                "%1$s * (1 - %1$s) - %1$s * n",
                 "CASE WHEN id %% 3 = 1 THEN %1$s * n WHEN id > 200 THEN %1$s * 0.5 ELSE 0 END"
             })
     void sqlitesIntegersGiveWhatJavaGives(String calculation) throws SQLException {
@@ -146,7 +146,9 @@ class DecimalsTest {
                 1.005,
                 0.1 + 0.2,
                 999_999_999.99,
-                1e9,
+                1_374_389_534.71,
+                1_374_389_534.72,
+                1e-20,
                 9_999_999_999_999.99,
                 99_999_999_999_999L,
                 Long.MAX_VALUE,
@@ -168,19 +170,22 @@ class DecimalsTest {
         for (String select : List.of(
                 "SELECT %s FROM account ORDER BY id",
                 "SELECT v FROM (SELECT id, %s AS v FROM account) ORDER BY id",
+                "SELECT sum(%s) FROM account",
                 "SELECT sum(%s) FROM account GROUP BY id / 5 ORDER BY id / 5",
                 "SELECT avg(%s) FROM account GROUP BY id / 5 ORDER BY id / 5")) {
             List<String> expected = TestNode.query(connection, select.formatted(calculation.formatted("free")));
             assertThat(TestNode.query(connection, select.formatted(calculation.formatted("balance"))))
                     .as(select)
-                    .usingElementComparator(Comparator.nullsFirst(Comparator.comparing(DecimalsTest::significant)))
+                    .usingElementComparator(Comparator.nullsFirst(DecimalsTest::compareSignificant))
                     .containsExactlyElementsOf(expected);
         }
     }
 
     /** A scale hides the last digit of a sum such as 0.1 + 0.2 of an earlier release. */
-    private static BigDecimal significant(String digits) {
-        return new BigDecimal(digits).round(new MathContext(15));
+    private static int compareSignificant(String one, String other) {
+        BigDecimal value = new BigDecimal(one);
+        BigDecimal difference = value.subtract(new BigDecimal(other));
+        return difference.abs().compareTo(value.abs().movePointLeft(14)) <= 0 ? 0 : difference.signum();
     }
 
     @Test

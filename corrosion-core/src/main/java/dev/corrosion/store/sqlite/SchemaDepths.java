@@ -198,7 +198,7 @@ final class SchemaDepths {
             if (writes) {
                 path += next.allTriggers;
             }
-            if (!own.readsSchema) {
+            if (!own.readsSchema && !(next.reads.isEmpty() && next.writes.isEmpty())) {
                 next.reads.stream().filter(reached::add).forEach(open::push);
                 next.writes.stream().filter(name -> writes && reached.add(name)).forEach(open::push);
             }

@@ -1,9 +1,9 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -164,7 +164,7 @@ final class SqlDepth {
     SqlDepth(String sql, Consumer<String> names) {
         this.names = names;
         try {
-            SqlTokenizer.forEachStored(sql, this::add);
+            CachedSql.forEachToken(sql, this::add);
         } catch (CorrosionException e) {
             running = 0; // a quote is not closed, which SQLite reports
         }
@@ -192,7 +192,8 @@ final class SqlDepth {
             running = Math.max(running, isShort ? VALUES : PATHS);
             afterArrow = false;
         }
-        group.varies |= token.kind() == SqlToken.Kind.QUOTED
+        group.varies = group.varies
+                || token.kind() == SqlToken.Kind.QUOTED
                 || (token.kind() == SqlToken.Kind.WORD && !CONSTANTS.contains(text));
         switch (token.kind()) {
             case WORD -> word(text);

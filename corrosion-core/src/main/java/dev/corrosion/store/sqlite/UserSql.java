@@ -122,16 +122,17 @@ public final class UserSql {
 
     private Rewritten unknown(Key key) throws SQLException {
         String sql = key.sql();
-        Key shape = new Key(Shapes.of(sql), key.use(), key.variant());
-        Rewritten alike = unchanged.get(shape);
+        Key shape = reading(() -> Shapes.of(sql))
+                .map(text -> new Key(text, key.use(), key.variant()))
+                .orElse(null);
+        Rewritten alike = shape == null ? null : unchanged.get(shape);
         if (alike != null) {
             return new Rewritten(sql, alike.decimals(), List.of(), true, alike.assumptions(), null);
         }
         Rewritten rewritten = rewrite(key);
-        boolean same = rewritten.forAnyValues();
-        if (makeRoom(sql.length() + (same ? shape.sql() : rewritten.sql()).length())) {
+        if (makeRoom(sql.length() + rewritten.sql().length())) {
             texts.put(key, rewritten);
-            if (same) {
+            if (shape != null && rewritten.forAnyValues()) {
                 unchanged.put(shape, rewritten);
             }
         }

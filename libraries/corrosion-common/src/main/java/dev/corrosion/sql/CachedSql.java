@@ -4,10 +4,10 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapFullException;
 import java.lang.ref.WeakReference;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A SQL text with all that was derived from it alone, such as its tokens and its syntax tree. Recent texts are kept, since applications
@@ -25,7 +25,7 @@ public final class CachedSql {
     private static final Map<String, CachedSql> RECENT = BoundedMap.lru(MAX_TEXTS);
 
     private static final Reader<List<SqlToken>, RuntimeException> TOKENS =
-            text -> Collections.unmodifiableList(SqlTokenizer.tokenize(text.sql));
+            text -> List.copyOf(SqlTokenizer.tokenize(text.sql));
 
     /** A longer text is kept only until the next collection of garbage, for the further steps of its execution. */
     private static volatile WeakReference<CachedSql> lastLong = new WeakReference<>(null);
@@ -51,6 +51,19 @@ public final class CachedSql {
         return text;
     }
 
+    /** Like {@link SqlTokenizer#forEachStored}, but uses the tokens of a recent text. */
+    public static void forEachToken(String sql, Consumer<SqlToken> action) {
+        CachedSql text;
+        synchronized (RECENT) {
+            text = sql.length() <= MAX_LENGTH ? RECENT.get(sql) : null;
+        }
+        if (text == null) {
+            SqlTokenizer.forEachStored(sql, action);
+        } else {
+            text.storedTokens().forEach(action);
+        }
+    }
+
     public String sql() {
         return sql;
     }
@@ -67,7 +80,7 @@ public final class CachedSql {
         } catch (HeapFullException e) {
             throw e;
         } catch (CorrosionException e) {
-            return Collections.unmodifiableList(SqlTokenizer.tokenizeStored(sql));
+            return List.copyOf(SqlTokenizer.tokenizeStored(sql));
         }
     }
 

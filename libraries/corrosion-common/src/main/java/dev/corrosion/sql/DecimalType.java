@@ -23,20 +23,24 @@ public record DecimalType(int precision, int scale) {
      */
     public static final String OF_PARAMETER = "DECIMAL_REAL";
 
+    private static final DecimalType PLAIN = new DecimalType(0, Decimals.ANY_SCALE);
+
     private static final Pattern DECLARED = Pattern.compile("(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
             + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
 
     /** Returns null for any other type. */
     public static @Nullable DecimalType of(String declared) {
         if (declared.isEmpty() || "NnDd".indexOf(declared.charAt(0)) < 0) {
-            return null; // it is asked for each column of each new statement
+            return null; // it is asked for each cast of each new statement
+        } else if (declared.equals("NUMERIC") || declared.equals(OF_PARAMETER)) {
+            return PLAIN;
         }
         Matcher match = DECLARED.matcher(declared);
         if (!match.matches()) {
             return null;
         }
         return match.group(1) == null
-                ? new DecimalType(0, Decimals.ANY_SCALE)
+                ? PLAIN
                 : new DecimalType(
                         Integer.parseInt(match.group(1)),
                         match.group(2) == null ? 0 : Integer.parseInt(match.group(2)));

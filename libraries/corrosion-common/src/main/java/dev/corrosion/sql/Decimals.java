@@ -36,7 +36,8 @@ public final class Decimals {
         if (value instanceof Number whole) {
             return BigDecimal.valueOf(whole.longValue());
         }
-        if (!(value instanceof String text) || !NUMBER.matcher(text).matches()) {
+        if (!(value instanceof String text)
+                || !(isPlain(text) || NUMBER.matcher(text).matches())) {
             return null;
         }
         try {
@@ -47,6 +48,17 @@ public final class Decimals {
             // The exponent is too large, which is reported below.
         }
         throw tooLong();
+    }
+
+    /** Recognizes the usual digits faster than a pattern. */
+    private static boolean isPlain(String text) {
+        int point = text.indexOf('.', 1);
+        for (int i = 0; i < text.length(); i++) {
+            if ((text.charAt(i) < '0' || text.charAt(i) > '9') && i != point) {
+                return false;
+            }
+        }
+        return !text.isEmpty();
     }
 
     /** {@link Double#toString} is slower, and has a digit too many for some values before Java 19. */

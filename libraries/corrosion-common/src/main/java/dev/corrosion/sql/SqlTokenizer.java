@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Splits SQL text into tokens as SQLite does, without spaces and comments. Finds statements and parameters, which the
@@ -22,6 +23,11 @@ public final class SqlTokenizer {
     private static final String CONFUSABLES = "\u201A\u201E\u037E\uFF08\uFF09\uFF0C\uFF1B";
 
     private static final int TOKEN_BYTES = 80;
+
+    /** Half of all tokens have one character. */
+    private static final String[] ASCII = IntStream.range(0, 0x80)
+            .mapToObj(c -> Character.toString(c).intern())
+            .toArray(String[]::new);
 
     private final HeapMeter meter = new HeapMeter();
     private final String sql;
@@ -78,37 +84,30 @@ public final class SqlTokenizer {
 
     private void run() {
         while (at < sql.length()) {
-            next();
+            next(sql.charAt(at), at + 1 < sql.length() ? sql.charAt(at + 1) : ' ');
         }
     }
 
-    private void next() {
-        char c = sql.charAt(at);
+    private void next(char c, char following) {
         if (isSpace(c)) {
             at++;
-        } else if (sql.startsWith("--", at)) {
+        } else if (c == '-' && following == '-') {
             int end = sql.indexOf('\n', at);
             at = end < 0 ? sql.length() : end + 1;
-        } else if (sql.startsWith("/*", at)) {
+        } else if (c == '/' && following == '*') {
             at = commentEnd();
-        } else if (c == '\'' || ((c == 'x' || c == 'X') && sql.startsWith("'", at + 1))) {
+        } else if (c == '\'' || ((c == 'x' || c == 'X') && following == '\'')) {
             add(Kind.LITERAL, quotedEnd(c == '\'' ? at : at + 1, '\''));
-        } else if (c == '"' || c == '`') {
-            add(Kind.QUOTED, quotedEnd(at, c));
-        } else if (c == '[') {
-            add(Kind.QUOTED, quotedEnd(at, ']'));
-        } else if (c == ';') {
-            add(Kind.SEMICOLON, at + 1);
+        } else if (c == '"' || c == '`' || c == '[') {
+            add(Kind.QUOTED, quotedEnd(at, c == '[' ? ']' : c));
         } else if (c == '?') {
             add(Kind.PARAMETER, digitsEnd(at + 1));
-        } else if ((c == ':' || c == '@' || c == '$') && isNamePart(at + 1)) {
-            add(Kind.PARAMETER, nameEnd(at + 1));
-        } else if (c >= '0' && c <= '9') {
-            add(Kind.NUMBER, nameEnd(at + 1));
-        } else if (isNamePart(at)) {
-            add(Kind.WORD, nameEnd(at + 1));
+        } else if ((c == ':' || c == '@' || c == '$') && isNamePart(following)) {
+            add(Kind.PARAMETER, nameEnd());
+        } else if (isNamePart(c)) {
+            add(c >= '0' && c <= '9' ? Kind.NUMBER : Kind.WORD, nameEnd());
         } else {
-            add(Kind.SYMBOL, at + 1);
+            add(c == ';' ? Kind.SEMICOLON : Kind.SYMBOL, at + 1);
         }
     }
 
@@ -121,7 +120,7 @@ public final class SqlTokenizer {
         int end = sql.indexOf("*/", at + 2);
         if (end < 0 && strict) {
             throw new CorrosionException(
-                    "line " + line(sql, at) + ": the comment that starts with /* is not" + " terminated");
+                    "line " + line(sql, at) + ": the comment that starts with /* is not terminated");
         }
         return end < 0 ? sql.length() : end + 2;
     }
@@ -130,7 +129,9 @@ public final class SqlTokenizer {
         if (strict) {
             meter.allocated((long) TOKEN_BYTES + end - at);
         }
-        tokens.accept(new SqlToken(kind, sql.substring(at, end), at));
+        char first = sql.charAt(at);
+        tokens.accept(
+                new SqlToken(kind, end == at + 1 && first < ASCII.length ? ASCII[first] : sql.substring(at, end), at));
         at = end;
     }
 
@@ -149,19 +150,18 @@ public final class SqlTokenizer {
                 + " that starts with " + sql.charAt(open) + " is not terminated");
     }
 
-    private int nameEnd(int from) {
-        int end = from;
-        while (isNamePart(end)) {
-            end++;
-        }
-        for (int i = at; strict && i < end; i++) {
-            char c = sql.charAt(i);
-            if (c >= 0x80 && isConfusable(c)) {
+    private int nameEnd() {
+        int end = at;
+        for (; end < sql.length(); end++) {
+            char c = sql.charAt(end);
+            if (!isNamePart(c) && end > at) {
+                break;
+            } else if (c >= 0x80 && strict && isConfusable(c)) {
                 throw new CorrosionException(String.format(
                         Locale.ROOT,
                         "line %d: the character U+%04X (%s) is part of a name for SQLite; replace it with the ASCII"
                                 + " character, or put the whole name in double quotes",
-                        line(sql, i),
+                        line(sql, end),
                         (int) c,
                         Character.getName(c)));
             }
@@ -192,11 +192,7 @@ public final class SqlTokenizer {
     }
 
     /** SQLite accepts every non-ASCII character in names. */
-    private boolean isNamePart(int index) {
-        if (index >= sql.length()) {
-            return false;
-        }
-        char c = sql.charAt(index);
+    private static boolean isNamePart(char c) {
         return c >= 0x80
                 || (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')

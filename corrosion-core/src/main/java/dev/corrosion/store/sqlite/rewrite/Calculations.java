@@ -11,6 +11,7 @@ import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -70,13 +71,11 @@ final class Calculations {
     /** A whole number may be a REAL, as that of {@code floor} is, unless a table has stored it. */
     private boolean needsScale(Expr value) {
         ValueType type = sql.type(value);
+        if (!type.isDecimal() || type.scale() != 0) {
+            return type.isDecimal() && type.hasScale();
+        }
         Reference name = sql.column(value);
-        boolean mayBeReal = !hasDigits(value) && (name == null ? value.has(Expr.Call.class) : name.table() == null);
-        return type.isDecimal() && (type.scale() > 0 || (type.scale() == 0 && mayBeReal));
-    }
-
-    boolean hasAny() {
-        return !digits.isEmpty();
+        return !hasDigits(value) && (name == null ? value.has(Expr.Call.class) : name.table() == null);
     }
 
     private boolean hasDigits(Expr value) {
@@ -168,7 +167,7 @@ final class Calculations {
 
     private void choice(Expr node) {
         List<Expr> branches = sql.branches(node);
-        if (branches.stream().anyMatch(this::hasDigits)) {
+        if (!Collections.disjoint(digits.keySet(), branches)) {
             ValueType type = sql.type(node);
             Map<Span, String> parts = new HashMap<>();
             branches.forEach(branch -> parts.put(branch.span(), type.hasScale() ? exact(branch) : withScale(branch)));
@@ -365,43 +364,39 @@ final class Calculations {
 
     private void aggregate(Expr.Call call, String name, Expr value) {
         String exact = exact(unchecked(value));
+        Units units = call.distinct() || call.filter() != null ? null : Units.of(sql, edits, value);
+        String count;
         if (call.over() != null) {
             // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers
             // exactly.
-            String[] sums = IntStream.range(0, DecimalFunctions.PARTS)
-                    .mapToObj(part -> with(call, "sum", DecimalFunctions.PART + "(" + exact + ", " + part + ")"))
-                    .toArray(String[]::new);
-            total(
+            count = with(call, "count", edits.text(value));
+            call(
                     call,
-                    name,
-                    with(call, "count", edits.text(value)),
-                    DecimalFunctions.call("of_parts", false, sums),
-                    DecimalFunctions.call("of_parts", true, sums));
+                    "of_parts",
+                    IntStream.range(0, DecimalFunctions.PARTS)
+                            .mapToObj(
+                                    part -> with(call, "sum", DecimalFunctions.PART + "(" + exact + ", " + part + ")"))
+                            .toArray(String[]::new));
+        } else if (units != null) {
+            count = "count(" + (value instanceof Expr.Name ? edits.text(value) : units.sql()) + ")";
+            edits.replace(call, units.sum(exact, false, hasOneGroup()));
+            calculated(call, units.sum(exact, true, hasOneGroup()));
+        } else {
+            // Equal decimals may have different texts.
+            String argument = call.distinct() ? edits.text(value) : exact;
+            calculated(call, with(call, DecimalFunctions.name(name, true), argument));
+            edits.replace(call, with(call, DecimalFunctions.name(name, false), argument));
             return;
         }
-        Units units = call.distinct() || call.filter() != null ? null : Units.of(sql, edits, value);
-        if (units != null) {
-            total(
-                    call,
-                    name,
-                    "count(" + (value instanceof Expr.Name ? edits.text(value) : units.sql()) + ")",
-                    units.sum(exact, false),
-                    units.sum(exact, true));
-            return;
+        if (name.equals("avg")) {
+            call(call, "divide", exact(call), count);
         }
-        // Equal decimals may have different texts.
-        String argument = call.distinct() ? edits.text(value) : exact;
-        calculated(call, with(call, DecimalFunctions.name(name, true), argument));
-        edits.replace(call, with(call, DecimalFunctions.name(name, false), argument));
     }
 
-    /** Replaces a {@code sum} or {@code avg}, whose sum is put together from SQLite's sums of integers. */
-    private void total(Expr.Call call, String name, String count, String number, String exact) {
-        if (name.equals("sum")) {
-            edits.replace(call, number);
-            calculated(call, exact);
-        } else {
-            call(call, "divide", exact, count);
-        }
+    private boolean hasOneGroup() {
+        return sql.parsed.tree() instanceof Select select
+                && sql.results.size() == 1
+                && select.terms().get(0) instanceof Select.Core core
+                && core.groupBy().isEmpty();
     }
 }

@@ -2,7 +2,6 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
@@ -44,8 +43,10 @@ final class Edits {
         return hasChanges;
     }
 
-    boolean isEmpty() {
-        return edits.isEmpty();
+    /** Returns whether a replacement begins in a node. */
+    boolean hasAny(Node node) {
+        Span next = edits.ceilingKey(node.span());
+        return next != null && next.start() < node.span().end();
     }
 
     void replace(Node node, String text) {
@@ -91,11 +92,18 @@ final class Edits {
     String text(int start, int end) {
         if (!hasNumbers) {
             hasNumbers = true;
-            numberParameters();
+            for (Expr.Parameter one : parsed.parameters()) {
+                if (one.text().length() == 1 || one.text().charAt(0) != '?') {
+                    edits.put(one.span(), "?" + one.number());
+                }
+            }
+        }
+        Map.Entry<Span, String> next = edits.ceilingEntry(new Span(start, end));
+        if (next == null || next.getKey().start() >= end) {
+            return parsed.text().substring(start, end);
         }
         StringBuilder text = new StringBuilder();
         int at = start;
-        Map.Entry<Span, String> next = edits.ceilingEntry(new Span(at, end));
         while (next != null && next.getKey().start() < end) {
             if (next.getKey().end() > end) {
                 next = edits.higherEntry(next.getKey());
@@ -107,17 +115,6 @@ final class Edits {
             next = edits.ceilingEntry(new Span(at, end));
         }
         return append(text, parsed.text().substring(at, end)).toString();
-    }
-
-    private void numberParameters() {
-        for (SqlToken token : parsed.tokens(parsed.tree())) {
-            if (token.is("#")
-                    || (token.kind() == SqlToken.Kind.PARAMETER
-                            && (token.is("?") || token.text().charAt(0) != '?'))) {
-                parsed.tree().all(Expr.Parameter.class).forEach(one -> edits.put(one.span(), "?" + one.number()));
-                return;
-            }
-        }
     }
 
     /** A keyword may touch what is replaced, as in {@code SELECT(a)/2}. */

@@ -66,10 +66,6 @@ final class GeneratedColumns {
         }
     }
 
-    boolean hasAny() {
-        return !replaced.isEmpty();
-    }
-
     /** Returns SQLite's own value of a column; null if its error has no known bound. */
     @Nullable Estimate estimate(Expr.Name name) {
         Inlined inlined = replaced.get(name);

@@ -23,21 +23,17 @@ final class IndexedCalculations {
 
     private final TypedSql sql;
     private final Edits edits;
-    private final Calculations calculations;
     private final GeneratedColumns generated;
 
-    IndexedCalculations(TypedSql sql, Edits edits, Calculations calculations, GeneratedColumns generated) {
+    IndexedCalculations(TypedSql sql, Edits edits, GeneratedColumns generated) {
         this.sql = sql;
         this.edits = edits;
-        this.calculations = calculations;
         this.generated = generated;
     }
 
     void visit(Node node) {
         String range = null;
-        if (!calculations.hasAny() && !generated.hasAny()) {
-            return;
-        } else if (node instanceof Expr.Between between && !between.negated()) {
+        if (node instanceof Expr.Between between && !between.negated()) {
             range = range(between.value(), between.low(), between.high());
         } else if (node instanceof Expr.Binary binary
                 && (binary.operator().isRange() || binary.operator() == Operator.EQUAL)) {
@@ -61,10 +57,8 @@ final class IndexedCalculations {
     }
 
     private @Nullable String range(Expr value, Operator operator, Expr bound) {
-        return range(
-                value,
-                operator.sql().startsWith("<") ? null : bound,
-                operator.sql().startsWith(">") ? null : bound);
+        char first = operator.sql().charAt(0);
+        return range(value, first == '<' ? null : bound, first == '>' ? null : bound);
     }
 
     /** Returns conditions, each with an AND after it, that are true wherever the exact value is within the bounds. */
@@ -87,10 +81,11 @@ final class IndexedCalculations {
     }
 
     private @Nullable Estimate indexed(Expr value) {
-        Estimate estimate = estimate(value);
-        return estimate != null && estimate.indexed() && edits.text(value).contains(DecimalFunctions.PREFIX)
-                ? estimate
-                : null;
+        boolean isCalculated = edits.hasAny(value)
+                && Units.isShort(sql, value)
+                && edits.text(value).contains(DecimalFunctions.PREFIX);
+        Estimate estimate = isCalculated ? estimate(value) : null;
+        return estimate != null && estimate.indexed() ? estimate : null;
     }
 
     @Nullable Estimate estimate(Expr value) {

@@ -8,7 +8,6 @@ import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.sql.syntax.View;
-import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Use;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
@@ -69,7 +68,7 @@ final class Names {
         } else if (reference == null
                 && name.table() == null
                 && (use == Use.STATEMENT || use == Use.SUBSCRIPTION)
-                && sql.parsed.text(name).startsWith("\"")) {
+                && sql.parsed.text().startsWith("\"", name.span().start())) {
             edits.replace(name, SqlNames.backQuote(name.column()));
             unknown.add(name.column());
         }
@@ -91,15 +90,7 @@ final class Names {
     }
 
     /** Names the columns of a result that SQLite would name after their replacements. */
-    void keepLabels(Node node) {
-        if (node instanceof Write write) {
-            keepLabels(write.returning());
-        } else if (node instanceof Select select && select.terms().get(0) instanceof Select.Core first) {
-            keepLabels(first.results());
-        }
-    }
-
-    private void keepLabels(List<Select.Result> results) {
+    void keepLabels(List<Select.Result> results) {
         for (Select.Result result : results) {
             if (result instanceof Select.ResultColumn item && item.alias() == null && mayLoseLabel(item)) {
                 keepLabel(item);
@@ -109,11 +100,11 @@ final class Names {
 
     /** Any later replacement also gives the parameters numbers, and drops a comment after the statement. */
     private boolean mayLoseLabel(Select.ResultColumn item) {
-        String text = sql.parsed.text(item);
-        return ((!edits.isEmpty() || item.has(Expr.Parameter.class))
-                        && !edits.text(item).equals(text))
+        Expr value = item.value();
+        boolean mayChange = edits.hasAny(item) || (!(value instanceof Expr.Name) && value.has(Expr.Parameter.class));
+        return (mayChange && !edits.text(item).equals(sql.parsed.text(item)))
                 || (item.span().end() == sql.root().span().end()
-                        && withComments(item.value()).length() > text.length());
+                        && !withComments(value).equals(sql.parsed.text(value)));
     }
 
     private void keepLabel(Select.ResultColumn item) {

@@ -1,6 +1,7 @@
 package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Expr.Literal.Kind;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
 import dev.corrosion.sql.syntax.Select;
@@ -41,10 +42,13 @@ final class Passes {
         calculations = new Calculations(sql, edits, use);
         GeneratedColumns generated = new GeneratedColumns(sql, edits, calculations);
         generated.checkJoins();
-        indexes = new IndexedCalculations(sql, edits, calculations, generated);
+        indexes = new IndexedCalculations(sql, edits, generated);
         times = new TimeValues(sql, edits, assumptions);
         TimeComparisons comparisons = new TimeComparisons(sql, edits, times);
         for (Node node : sql.nodes) {
+            if (node instanceof Expr.Parameter || (node instanceof Expr.Literal value && value.kind() == Kind.TEXT)) {
+                continue; // only their places tell what they are
+            }
             names.visit(node);
             generated.visit(node);
             if (use != Use.ROW) {
@@ -56,17 +60,24 @@ final class Passes {
                 indexes.visit(node);
                 CaseFilters.visit(sql, edits, node);
             }
-            if (use == Use.STATEMENT && node.span().equals(sql.root().span()) && sql.results.containsKey(node)) {
-                digits = calculations.returnDigits(node);
-            }
-            names.keepLabels(node);
-            if (node instanceof Select select && !select.compounds().isEmpty()) {
-                times.sortCompound(select);
+            if (node instanceof Select select) {
+                results(select, select.terms().get(0) instanceof Select.Core first ? first.results() : List.of(), use);
+                if (!select.compounds().isEmpty()) {
+                    times.sortCompound(select);
+                }
             }
         }
         if (sql.root() instanceof Write write) {
+            results(write, write.returning(), use);
             new Writes(sql, edits, calculations, times, assumptions, write).rewrite();
         }
+    }
+
+    private void results(Node query, List<Select.Result> results, Use use) {
+        if (use == Use.STATEMENT && query.span().contains(sql.root().span())) {
+            digits = calculations.returnDigits(query);
+        }
+        names.keepLabels(results);
     }
 
     /** Rewrites an expression of the schema, which is then {@link #value}. */

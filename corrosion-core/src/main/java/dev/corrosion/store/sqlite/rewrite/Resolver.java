@@ -57,20 +57,20 @@ final class Resolver {
         } else if (node != null) {
             visitAll(node.children(), scope);
             if (node instanceof Expr.Name name) {
-                refer(
-                        name,
-                        scope.find(
-                                name.table() == null ? null : SqlNames.lower(name.table()),
-                                SqlNames.lower(name.column())));
+                refer(name, scope.find(lower(name.table()), SqlNames.lower(name.column())));
             }
             add(node);
         }
     }
 
     private void visitAll(List<? extends Node> nodes, Scope scope) {
-        for (Node node : nodes) {
-            visit(node, scope);
+        for (int i = 0; i < nodes.size(); i++) {
+            visit(nodes.get(i), scope);
         }
+    }
+
+    private static @Nullable String lower(@Nullable String name) {
+        return name == null ? null : SqlNames.lower(name);
     }
 
     private void refer(Expr name, @Nullable Reference reference) {
@@ -152,7 +152,9 @@ final class Resolver {
         from(core.from(), scope, joins);
         List<Column> columns = results(core.results(), scope);
         filter(joins, core.where(), scope);
-        core.groupBy().forEach(term -> term(term, scope, columns, false));
+        for (Expr term : core.groupBy()) {
+            term(term, scope, columns, false);
+        }
         visit(core.having(), scope);
         visitAll(core.windows(), scope);
         return columns;
@@ -169,7 +171,7 @@ final class Resolver {
         Map<String, Column> aliases = new HashMap<>();
         for (Select.Result result : results) {
             if (result instanceof Select.AllColumns star) {
-                List<Reference> all = scope.star(star.table() == null ? null : SqlNames.lower(star.table()));
+                List<Reference> all = scope.star(lower(star.table()));
                 all.forEach(one -> columns.add(one.column()));
                 sql.stars.put(star, all);
                 add(star);
@@ -226,31 +228,36 @@ final class Resolver {
         for (From.Item item : from == null ? List.<From.Item>of() : from.items()) {
             List<String> shared = item.natural()
                     ? scope.star(null).stream().map(one -> one.column().name()).toList()
-                    : item.using().stream().map(SqlNames::lower).toList();
+                    : item.using();
             int first = scope.sources.size();
             source(item.source(), scope, joins);
-            scope.sources.subList(first, scope.sources.size()).forEach(source -> source.unlisted()
-                    .addAll(shared));
-            shared.forEach(name -> join(name, scope));
+            for (String name : shared) {
+                join(SqlNames.lower(name), first, scope);
+            }
             if (item.on() != null) {
                 joins.add(item.on());
             }
         }
     }
 
-    private void join(String name, Scope scope) {
-        List<Reference> sides = scope.sources.stream()
-                .flatMap(source -> source.columns().stream()
-                        .filter(column -> column.name().equals(name))
-                        .map(column -> new Reference(column, source, scope)))
-                .toList();
+    /** @param first the position of the first source that USING or NATURAL adds */
+    private void join(String name, int first, Scope scope) {
+        scope.sources.subList(first, scope.sources.size()).forEach(source -> source.unlisted()
+                .add(name));
+        List<Reference> sides = new ArrayList<>();
+        for (Source source : scope.sources) {
+            Column column = source.column(name);
+            if (column != null) {
+                sides.add(new Reference(column, source, scope));
+            }
+        }
         if (sides.size() > 1) {
             sql.joined.addAll(sides);
         }
     }
 
     private void source(From.Source source, Scope scope, List<Expr> joins) {
-        String alias = source.alias() == null ? null : SqlNames.lower(source.alias());
+        String alias = lower(source.alias());
         if (source.rows() instanceof From.Table table) {
             scope.sources.add(source(table, alias, scope));
             add(source);
@@ -314,8 +321,7 @@ final class Resolver {
 
     private void write(Write write, Scope scope) {
         String table = SqlNames.lower(((From.Table) write.target().rows()).name());
-        String alias = write.target().alias();
-        scope.sources.add(stored(table, alias == null ? null : SqlNames.lower(alias)));
+        scope.sources.add(stored(table, lower(write.target().alias())));
         List<Expr> joins = new ArrayList<>();
         if (write instanceof Write.Insert insert) {
             visit(insert.rows(), scope.sibling());

@@ -4,10 +4,8 @@ import dev.corrosion.Row;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.TimeType;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +33,15 @@ public final class ResultDecimals {
     static ResultDecimals of(List<Column> columns, BitSet digits) {
         ResultDecimals result = new ResultDecimals(columns.size());
         result.digits.or(digits);
+        boolean isTyped = false;
         for (int i = 0; i < columns.size(); i++) {
             ValueType type = columns.get(i).type();
             result.scales[i] = type.scale();
             result.times[i] = type.time();
             result.decimals.set(i, type.isDecimal());
+            isTyped |= type.isDecimal() || type.time() != null;
         }
-        return result.isEmpty() && Arrays.stream(result.times).allMatch(Objects::isNull) ? NONE : result;
+        return isTyped ? result : NONE;
     }
 
     /** Returns the type of a column of times; otherwise null. SQLite knows it only for a column of a table. */

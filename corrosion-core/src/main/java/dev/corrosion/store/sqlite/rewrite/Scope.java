@@ -33,6 +33,15 @@ final class Scope {
             return new Source(name, table, catalog.columns(table), Set.of(), true);
         }
 
+        @Nullable Column column(String named) {
+            for (int i = 0; i < columns.size(); i++) {
+                if (columns.get(i).name().equals(named)) {
+                    return columns.get(i);
+                }
+            }
+            return null;
+        }
+
         String qualified(String column) {
             return (name.isEmpty() ? "" : SqlNames.quote(name) + ".") + SqlNames.quote(column);
         }
@@ -73,12 +82,9 @@ final class Scope {
     @Nullable Reference find(@Nullable String table, String name) {
         for (Scope scope = this; scope != null; scope = scope.outer) {
             for (Source source : scope.sources) {
-                if (table == null || table.equals(source.name)) {
-                    for (Column column : source.columns) {
-                        if (column.name().equals(name)) {
-                            return new Reference(table == null ? scope.joined(column) : column, source, this);
-                        }
-                    }
+                Column column = table == null || table.equals(source.name) ? source.column(name) : null;
+                if (column != null) {
+                    return new Reference(table == null ? scope.joined(column) : column, source, this);
                 }
             }
             Column alias = table == null ? scope.aliases.get(name) : null;
@@ -91,17 +97,15 @@ final class Scope {
 
     /** A column of USING is a decimal if it is one in any of its tables. */
     private Column joined(Column column) {
-        ValueType type = column.type();
+        Column joined = column;
         for (Source source : sources) {
-            for (Column other : source.unlisted.contains(column.name()) ? source.columns : List.<Column>of()) {
-                if (other.name().equals(column.name()) && other.type().isDecimal()) {
-                    type = type.or(other.type());
-                }
+            Column other = source.unlisted.contains(column.name()) ? source.column(column.name()) : null;
+            if (other != null && other.type().isDecimal()) {
+                ValueType type = joined.type().or(other.type());
+                joined = new Column(column.name(), type, column.declared(), column.values(), column.isDirect());
             }
         }
-        return type.equals(column.type())
-                ? column
-                : new Column(column.name(), type, column.declared(), column.values(), column.isDirect());
+        return joined;
     }
 
     /** Returns the columns of {@code *} or {@code table.*}. */

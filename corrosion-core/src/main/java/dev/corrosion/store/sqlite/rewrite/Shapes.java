@@ -1,5 +1,9 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.sql.CachedSql;
+import dev.corrosion.sql.SqlToken;
+import java.util.Optional;
+
 /** Tells which statements differ only in values that are written into them, so that each of them need not be read anew. */
 public final class Shapes {
 
@@ -8,64 +12,33 @@ public final class Shapes {
 
     private Shapes() {}
 
-    /** Returns a text that two statements share only if their literals have the same types and scales, and all else is equal. */
-    public static String of(String sql) {
-        char[] text = sql.toCharArray();
-        int length = 0;
-        for (int i = 0; i < text.length; ) {
-            char first = text[i];
-            int end = i + 1;
-            if (first == '\'' || first == '"' || first == '`' || first == '[') {
-                end = sql.indexOf(first == '[' ? ']' : first, end) + 1;
-            } else if ((first == '-' || first == '/') && end < text.length && text[end] == (first == '-' ? '-' : '*')) {
-                end = first == '-' ? sql.indexOf('\n', end) + 1 : sql.indexOf("*/", end + 1) + 1;
-            } else if (isWord(first)) {
-                while (end < text.length && isWord(text[end])) {
-                    end++;
-                }
+    /** Returns a text that two statements share only if their literals have the same types and scales, and all else is equal; none without literals. */
+    public static Optional<String> of(String sql) {
+        StringBuilder shape = new StringBuilder();
+        int copied = 0;
+        for (SqlToken token : CachedSql.of(sql).storedTokens()) {
+            if (token.kind() == SqlToken.Kind.LITERAL) {
+                shape.append(sql, copied, sql.indexOf('\'', token.start())).append("''");
+                copied = token.end();
+            } else if (token.kind() == SqlToken.Kind.NUMBER) {
+                shape.append(sql, copied, token.start()).append(ofNumber(sql, token));
+                copied = token.end();
             }
-            if (end == 0) {
-                return sql;
-            }
-            length = append(text, length, i, end);
-            i = end;
         }
-        return new String(text, 0, length);
+        return copied == 0 ? Optional.empty() : Optional.of(shape + sql.substring(copied));
     }
 
-    /** Moves the shape of a token to {@code at}, which is not after it, and returns where it ends. */
-    private static int append(char[] text, int at, int start, int end) {
-        if (text[start] == '\'') {
-            text[at] = '\'';
-            text[at + 1] = '\'';
-            return at + 2;
+    private static String ofNumber(String sql, SqlToken token) {
+        String text = token.text();
+        int start = token.start();
+        boolean isKept = text.length() > SHORT_DIGITS
+                || sql.regionMatches(true, start - 2, "e-", 0, 2)
+                || sql.regionMatches(true, start - 2, "e+", 0, 2);
+        String digit = "0";
+        for (int i = 0; i < text.length(); i++) {
+            isKept |= text.charAt(i) > '9' || text.charAt(i) < '0';
+            digit = text.charAt(i) == '0' ? digit : "1";
         }
-        int digits = start;
-        boolean zero = true;
-        for (; digits < end && text[digits] >= '0' && text[digits] <= '9'; digits++) {
-            zero &= text[digits] == '0';
-        }
-        boolean exponent = at > 1 && (text[at - 1] == '-' || text[at - 1] == '+') && (text[at - 2] | ' ') == 'e';
-        if (digits < end || end - start > SHORT_DIGITS || exponent) {
-            for (int i = start; i < end; i++) {
-                text[at + i - start] = text[i];
-            }
-            return at + end - start;
-        }
-        int kept = at > 0 && text[at - 1] == '.' ? end - start : 1;
-        for (int i = 0; i < kept; i++) {
-            text[at + i] = zero ? '0' : '1';
-        }
-        return at + kept;
-    }
-
-    private static boolean isWord(char c) {
-        return (c >= 'a' && c <= 'z')
-                || (c >= 'A' && c <= 'Z')
-                || (c >= '0' && c <= '9')
-                || c == '_'
-                || c == '$'
-                || c == '?'
-                || c >= 0x80;
+        return isKept ? text : digit.repeat(sql.startsWith(".", start - 1) ? text.length() : 1);
     }
 }

@@ -12,9 +12,6 @@ import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A syntax tree with what the {@link Resolver} has found for its nodes. The passes only read it. */
@@ -37,9 +34,6 @@ final class TypedSql {
             return source != null && other.source != null && source.name().equals(other.source.name());
         }
     }
-
-    private static final Set<String> CARRYING =
-            Set.of("first_value", "last_value", "nth_value", "likely", "unlikely", "likelihood");
 
     final ParsedSql parsed;
     final Catalog catalog;
@@ -130,16 +124,17 @@ final class TypedSql {
 
     /** Returns whether other texts in the statement may lead to other replacements. SQLite also takes a text for a name. */
     boolean dependsOnTexts() {
-        long written = parsed.tokens(parsed.tree()).stream()
-                .filter(token -> token.kind() == SqlToken.Kind.LITERAL)
+        if (hasReadTexts || parsed.text().indexOf('\'') < 0) {
+            return hasReadTexts;
+        }
+        long values = nodes.stream()
+                .filter(node ->
+                        node instanceof Expr.Literal value && value.text().endsWith("'"))
                 .count();
-        return hasReadTexts
-                || (written > 0
-                        && written
-                                > nodes.stream()
-                                        .filter(node -> node instanceof Expr.Literal value
-                                                && value.text().endsWith("'"))
-                                        .count());
+        return values
+                < parsed.tokens(parsed.tree()).stream()
+                        .filter(token -> token.kind() == SqlToken.Kind.LITERAL)
+                        .count();
     }
 
     /** Returns the mark that {@link TimeSql} has put at the end of a {@code coalesce}; otherwise an empty text. */
@@ -161,9 +156,14 @@ final class TypedSql {
         } else if (value instanceof Expr.Unary plus && plus.prefix() == Expr.Unary.Prefix.PLUS) {
             return List.of(plus.operand());
         } else if (value instanceof Expr.Case choice) {
-            return Stream.concat(
-                            choice.branches().stream().map(Expr.When::result), Stream.ofNullable(choice.otherwise()))
-                    .toList();
+            List<Expr> results = new ArrayList<>();
+            for (Expr.When when : choice.branches()) {
+                results.add(when.result());
+            }
+            if (choice.otherwise() != null) {
+                results.add(choice.otherwise());
+            }
+            return results;
         } else if (value instanceof Expr.Subquery query) {
             List<Column> columns = columns(query.select());
             return columns.size() == 1 && !comparesResults(query.select())
@@ -175,22 +175,24 @@ final class TypedSql {
 
     private static List<Expr> branches(Expr.Call call) {
         List<Expr> arguments = call.arguments();
-        String name = SqlNames.lower(call.name());
         int count = arguments.size();
-        return switch (name) {
+        return switch (SqlNames.lower(call.name())) {
             case "coalesce", "ifnull" -> arguments;
-            case "iif", "if" ->
-                IntStream.range(1, count)
-                        .filter(i -> i % 2 == 1 || i == count - 1)
-                        .mapToObj(arguments::get)
-                        .toList();
-            case "lag", "lead" ->
-                IntStream.range(0, count)
-                        .filter(i -> i != 1)
-                        .mapToObj(arguments::get)
-                        .toList();
-            default -> count > 0 && CARRYING.contains(name) ? arguments.subList(0, 1) : List.of();
+            case "iif", "if" -> everyOther(arguments, 1);
+            case "lag", "lead" -> count == 2 ? arguments.subList(0, 1) : everyOther(arguments, 0);
+            case "first_value", "last_value", "nth_value", "likely", "unlikely", "likelihood" ->
+                arguments.subList(0, Math.min(count, 1));
+            default -> List.of();
         };
+    }
+
+    /** Also has the last argument. */
+    private static List<Expr> everyOther(List<Expr> arguments, int first) {
+        List<Expr> some = new ArrayList<>();
+        for (int i = first; i < arguments.size(); i += i + 2 == arguments.size() ? 1 : 2) {
+            some.add(arguments.get(i));
+        }
+        return some;
     }
 
     /** Returns the parts of which an expression returns one, even if it compares them. */

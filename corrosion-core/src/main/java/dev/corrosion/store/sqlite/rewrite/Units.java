@@ -1,15 +1,18 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Operator;
 import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,27 +21,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param doubts conditions of which one is true if {@code sql} may be wrong for a row
  * @param size is above the magnitude of the units, unless a doubt is true
- * @param isTerm whether {@code sql} gives an INTEGER below {@link #MAX_TERM} for the doubtful rows too
  */
-record Units(String sql, List<String> doubts, int scale, double size, boolean isTerm) {
-
-    private Units(String sql, List<String> doubts, int scale, double size) {
-        this(sql, doubts, scale, size, false);
-    }
+record Units(String sql, List<String> doubts, int scale, double size) {
 
     /** Smaller units are exact as a REAL, and the REAL of their decimal stands for no other. */
     private static final long MAX_REAL = 1_000_000_000_000_000L;
 
-    /** Leaves room for a sum of 90 million rows of this size. */
-    private static final long MAX_TERM = 100_000_000_000L;
+    /** Leaves room for a sum of 67 million rows of this size. */
+    private static final long MAX_TERM = 1L << 37;
+
+    /** Makes an INTEGER within {@link #MAX_TERM} of any value, by keeping its last 38 bits with their sign. */
+    private static final String BOUNDED = " << 26 >> 26)";
+
+    /** Makes an INTEGER of a REAL, by cutting off its fraction. */
+    private static final String CUT = " | 0)";
 
     private static final long MAX_INTEGER = MAX_REAL / 10;
 
     /** With more digits after the point, most values would have too many units. */
     private static final int MAX_SCALE = 6;
-
-    /** Adding 1.5 * 2^52 rounds to a whole number, faster than a function. */
-    private static final String ROUNDED = " + 6755399441055744.0 - 6755399441055744.0";
 
     /** Bounds the length of the derived SQL, and the rounding errors of an {@link Estimate}. */
     private static final int MAX_TOKENS = 100;
@@ -50,7 +51,7 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
     /** Returns null unless the value is a decimal from sums and products of columns whose scales are declared. */
     static @Nullable Units of(TypedSql sql, Edits edits, Expr value) {
         ValueType type = sql.type(value);
-        Units units = type.isDecimal() && isShort(sql, value) ? ofPart(sql, edits, value) : null;
+        Units units = type.isDecimal() && type.hasScale() && isShort(sql, value) ? ofPart(sql, edits, value) : null;
         return units != null && units.scale == type.scale() && !units.doubts.isEmpty() ? units : null;
     }
 
@@ -76,9 +77,7 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
         } else if (node instanceof Expr.Binary operation) {
             Units left = ofPart(sql, edits, operation.left());
             Units right = ofPart(sql, edits, operation.right());
-            units = left == null || right == null
-                    ? null
-                    : left.apply(operation.operator().sql(), right);
+            units = left == null || right == null ? null : left.apply(operation.operator(), right);
         }
         return units != null && units.scale <= MAX_SCALE ? units : null;
     }
@@ -101,30 +100,36 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
     }
 
     private static @Nullable Units column(String column, ValueType type) {
-        if (!(type.isDecimal() || type.kind() == Kind.INTEGER) || !type.hasScale()) {
+        if (!(type.isDecimal() || type.kind() == Kind.INTEGER) || !type.hasScale() || type.scale() > MAX_SCALE) {
             return null;
         }
         if (type.scale() == 0) {
             return new Units(column, List.of(column + " % " + MAX_INTEGER + " <> " + column), 0, MAX_INTEGER);
         }
-        String power = power(type.scale());
-        String units = bounded(column + " * " + power + ROUNDED);
-        return new Units(units, List.of(units + " / " + power + ".0 <> " + column), type.scale(), MAX_TERM, true);
+        // The number of operators decides the cost of a row. So the factor is slightly too large, which makes
+        // cutting off the fraction as good as rounding, and the remainder both cuts and bounds.
+        String product =
+                column + " * " + power(type.scale()) + "." + "0".repeat(Decimals.REAL_DIGITS - 1 - type.scale()) + "1";
+        String doubt = product + " % " + MAX_TERM + " / " + power(type.scale()) + ".0 <> " + column;
+        return new Units("(" + product + CUT, List.of(doubt), type.scale(), MAX_TERM);
     }
 
-    private @Nullable Units apply(String operator, Units right) {
-        List<String> both =
-                Stream.concat(doubts.stream(), right.doubts.stream()).distinct().toList();
-        if (operator.equals("*")) {
-            return new Units("(" + sql + " * " + right.sql + ")", both, scale + right.scale, size * right.size);
+    private @Nullable Units apply(Operator operator, Units right) {
+        if (operator == Operator.MULTIPLY) {
+            return with(operator, right, scale + right.scale, size * right.size);
+        } else if (operator != Operator.ADD && operator != Operator.SUBTRACT) {
+            return null;
         }
         Units one = withScale(Math.max(scale, right.scale));
         Units other = right.withScale(one.scale);
         // SQLite goes on with a REAL after an overflow, which must stay too large to be taken for a result.
-        return (operator.equals("+") || operator.equals("-")) && Math.min(one.size, other.size) < MAX_REAL
-                ? new Units(
-                        "(" + one.sql + " " + operator + " " + other.sql + ")", both, one.scale, one.size + other.size)
-                : null;
+        Units small = one.size < MAX_REAL ? other : other.within(MAX_REAL);
+        return one.with(operator, small, one.scale, one.size + small.size);
+    }
+
+    private Units with(Operator operator, Units right, int newScale, double newSize) {
+        String both = "(" + sql + " " + operator.sql() + " " + right.sql + ")";
+        return new Units(both, union(doubts, right.doubts), newScale, newSize);
     }
 
     private Units withScale(int larger) {
@@ -144,23 +149,33 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
      * Returns SQL for the sum of all rows, whose values are {@code exact}. SQLite calculates an aggregate once, however often it is written.
      *
      * @param digits whether it may be a text
+     * @param isOnce whether there is a single sum, whose call into Java takes less time than compiling the SQL that avoids it
      */
-    String sum(String exact, boolean digits) {
-        String term = isTerm ? sql : bounded(sql);
-        String sum = "sum(" + term + ")";
+    String sum(String exact, boolean digits, boolean isOnce) {
+        String term = (sql.endsWith(CUT) ? sql.substring(0, sql.length() - CUT.length()) : "(" + sql) + BOUNDED;
+        String sum = "sum" + term;
         String rest = DecimalFunctions.REST + "(" + exact + ", " + term + ", " + scale + ") FILTER (WHERE "
                 + doubtful(MAX_TERM) + ")";
-        return new Units(sum, List.of(rest + " NOTNULL"), scale, Double.POSITIVE_INFINITY)
-                .orElse(DecimalFunctions.call(DecimalFunctions.OF_UNITS, digits, sum, String.valueOf(scale), rest));
+        String inJava = DecimalFunctions.call(DecimalFunctions.OF_UNITS, digits, sum, String.valueOf(scale), rest);
+        return isOnce
+                ? inJava
+                : new Units(sum, List.of(rest + " NOTNULL"), scale, Double.POSITIVE_INFINITY).orElse(inJava);
     }
 
     private String doubtful(long limit) {
-        String large = size <= limit ? "" : " OR " + sql + " NOT BETWEEN " + (1 - limit) + " AND " + (limit - 1);
-        return String.join(" OR ", doubts) + large;
+        return String.join(" OR ", within(limit).doubts);
     }
 
-    private static String bounded(String units) {
-        return "(CAST(" + units + " AS INTEGER) % " + MAX_TERM + ")";
+    /** Returns these units, with a doubt for the rows in which they are not below a limit. */
+    private Units within(long limit) {
+        String large = sql + " NOT BETWEEN " + (1 - limit) + " AND " + (limit - 1);
+        return size <= limit ? this : new Units(sql, union(doubts, List.of(large)), scale, limit);
+    }
+
+    private static List<String> union(List<String> doubts, List<String> more) {
+        Set<String> all = new LinkedHashSet<>(doubts);
+        all.addAll(more);
+        return List.copyOf(all);
     }
 
     private static String power(int digits) {

@@ -7,6 +7,7 @@ import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ final class Cursor {
 
     private final ParameterNumbers numbers;
 
+    /** Those that have been read. */
+    final List<Expr.Parameter> parameters = new ArrayList<>();
+
     private int at;
     private int nesting;
 
@@ -63,15 +67,14 @@ final class Cursor {
         return Set.of(all.split(" ", -1));
     }
 
-    /** Java would also make a keyword of {@code ın}. */
+    /** Leaves out words that can be no keywords. Java would make one of {@code ın}. */
     private static String upper(String word) {
-        char[] letters = word.toCharArray();
-        for (int i = 0; i < letters.length; i++) {
-            if (letters[i] >= 'a' && letters[i] <= 'z') {
-                letters[i] = (char) (letters[i] - 'a' + 'A');
+        for (int i = 0; i < word.length(); i++) {
+            if (word.charAt(i) < 'A' || word.charAt(i) > 'z') {
+                return word;
             }
         }
-        return new String(letters);
+        return word.toUpperCase(Locale.ROOT);
     }
 
     /** Returns the word in upper case or the symbol that comes so many tokens after the next; otherwise an empty text. */
@@ -91,9 +94,12 @@ final class Cursor {
         return at < words.length && tokens.get(at).kind() == kind;
     }
 
-    /** Returns the number of the parameter that comes next. */
-    int parameterNumber() {
-        return numbers.at(at);
+    /** Reads the parameter that comes next. */
+    Expr.Parameter parameter() {
+        SqlToken token = tokens.get(at);
+        Expr.Parameter read = new Expr.Parameter(new Span(token.start(), token.end()), token.text(), numbers.at(at++));
+        parameters.add(read);
+        return read;
     }
 
     boolean isAtEnd() {

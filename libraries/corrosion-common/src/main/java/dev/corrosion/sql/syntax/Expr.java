@@ -74,7 +74,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(operand);
+            return List.of(operand);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(left, right);
+            return List.of(left, right);
         }
     }
 
@@ -109,7 +109,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(value, low, high);
+            return List.of(value, low, high);
         }
     }
 
@@ -122,7 +122,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(value, members);
+            return List.of(value, members);
         }
     }
 
@@ -131,7 +131,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(value);
+            return List.of(value);
         }
     }
 
@@ -139,7 +139,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(value);
+            return List.of(value);
         }
     }
 
@@ -152,7 +152,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(value);
+            return List.of(value);
         }
     }
 
@@ -172,7 +172,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(condition, result);
+            return List.of(condition, result);
         }
     }
 
@@ -193,7 +193,8 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(arguments, order, filter, over);
+            boolean isPlain = order.isEmpty() && filter == null && over == null;
+            return isPlain ? List.copyOf(arguments) : Children.of(arguments, order, filter, over);
         }
     }
 
@@ -202,7 +203,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(items);
+            return List.copyOf(items);
         }
     }
 
@@ -211,7 +212,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(select);
+            return List.of(select);
         }
     }
 
@@ -219,7 +220,7 @@ public sealed interface Expr extends Node {
 
         @Override
         public List<Node> children() {
-            return Children.of(select);
+            return List.of(select);
         }
     }
 

@@ -95,13 +95,14 @@ final class ExpressionParser {
             case "OR" -> Level.OR;
             case "AND" -> Level.AND;
             case "=", "==", "<>", "!=", "IS", "IN", "BETWEEN", "ISNULL", "NOTNULL", "NOT" -> Level.EQUALITY;
+            case "LIKE", "GLOB", "MATCH", "REGEXP" -> Level.EQUALITY;
             case "<", "<=", ">", ">=" -> Level.RELATION;
             case "&", "|", "<<", ">>" -> Level.BITS;
             case "+", "-" -> Level.SUM;
             case "*", "/", "%" -> Level.PRODUCT;
             case "||", "->", "->>" -> Level.CONCATENATION;
             case "COLLATE" -> Level.COLLATION;
-            default -> MATCHES.contains(in.word()) ? Level.EQUALITY : Level.NONE;
+            default -> Level.NONE;
         };
     }
 
@@ -246,9 +247,7 @@ final class ExpressionParser {
             return literal(Literal.Kind.NUMBER);
         }
         if (in.is(Kind.PARAMETER)) {
-            int number = in.parameterNumber();
-            String text = in.next().text();
-            return new Expr.Parameter(in.since(start), text, number);
+            return in.parameter();
         }
         if (in.is(Kind.LITERAL) && !in.word(1).equals(".")) {
             return literal(in.isName(0) ? Literal.Kind.TEXT : Literal.Kind.BLOB);
@@ -256,8 +255,9 @@ final class ExpressionParser {
         if (in.word(1).equals("(")) {
             return call();
         }
-        String schema = in.word(1).equals(".") && in.word(3).equals(".") ? qualifier() : null;
-        String table = in.word(1).equals(".") ? qualifier() : null;
+        boolean isQualified = in.word(1).equals(".");
+        String schema = isQualified && in.word(3).equals(".") ? qualifier() : null;
+        String table = isQualified ? qualifier() : null;
         boolean isQuoted = !in.is(Kind.WORD);
         String column = in.name();
         return new Expr.Name(in.since(start), schema, table, column, isQuoted);

@@ -26,29 +26,30 @@ final class Lexemes {
         Lexemes lexemes = new Lexemes(sql, tokens);
         List<SqlToken> all = new ArrayList<>(tokens.size());
         while (lexemes.at < tokens.size()) {
-            all.add(lexemes.next());
+            all.add(lexemes.next(tokens.get(lexemes.at++)));
         }
         return all;
     }
 
-    private SqlToken next() {
-        SqlToken first = tokens.get(at++);
+    private SqlToken next(SqlToken first) {
         Kind kind = first.kind();
-        if (kind == Kind.NUMBER || (first.is(".") && touches(Kind.NUMBER))) {
+        char c = sql.charAt(first.start());
+        int before = at;
+        if (kind == Kind.NUMBER || (c == '.' && touches(Kind.NUMBER))) {
             kind = Kind.NUMBER;
             restOfNumber(first);
-        } else if (first.is("#") && touches(Kind.WORD)) {
+        } else if (c == '#' && touches(Kind.WORD)) {
             kind = Kind.PARAMETER;
             at++;
-        } else if (kind == Kind.SYMBOL) {
+        } else if (kind == Kind.SYMBOL && "|-<>!=".indexOf(c) >= 0) {
             while (touches(Kind.SYMBOL) && OPERATORS.contains(sql.substring(first.start(), end() + 1))) {
                 at++;
             }
         }
-        if (kind == Kind.PARAMETER && sql.charAt(first.start()) != '?') {
+        if (kind == Kind.PARAMETER && c != '?') {
             restOfParameter();
         }
-        return end() == first.end() ? first : new SqlToken(kind, sql.substring(first.start(), end()), first.start());
+        return at == before ? first : new SqlToken(kind, sql.substring(first.start(), end()), first.start());
     }
 
     private void restOfNumber(SqlToken first) {

@@ -18,9 +18,8 @@ public interface Node {
     /** Returns the nodes of a type in the order of the text, including this one and those in subqueries. */
     default <T extends Node> List<T> all(Class<T> type) {
         List<T> found = new ArrayList<>();
-        Deque<Node> open = new ArrayDeque<>(List.of(this));
-        while (!open.isEmpty()) {
-            Node node = open.pop();
+        Deque<Node> open = new ArrayDeque<>();
+        for (Node node = this; node != null; node = open.poll()) {
             if (type.isInstance(node)) {
                 found.add(type.cast(node));
             }

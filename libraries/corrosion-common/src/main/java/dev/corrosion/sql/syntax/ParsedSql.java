@@ -19,13 +19,16 @@ public final class ParsedSql {
     private final List<SqlToken> tokens;
     private final boolean isExplained;
     private final Node tree;
+    private final List<Expr.Parameter> parameters;
 
     private ParsedSql(String text, List<SqlToken> tokens) throws UnknownSyntaxException {
-        StatementParser parser = new StatementParser(new Cursor(text, tokens));
+        Cursor cursor = new Cursor(text, tokens);
+        StatementParser parser = new StatementParser(cursor);
         this.text = text;
         this.tokens = tokens;
         this.isExplained = parser.explain();
         this.tree = parser.statement();
+        this.parameters = List.copyOf(cursor.parameters);
     }
 
     /**
@@ -59,6 +62,11 @@ public final class ParsedSql {
     /** Returns a {@link Select}, a {@link Write} or a {@link View}. */
     public Node tree() {
         return tree;
+    }
+
+    /** Returns the parameters in the order of the text. */
+    public List<Expr.Parameter> parameters() {
+        return parameters;
     }
 
     public String text() {
