@@ -10,6 +10,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The actions of foreign keys beside triggers. {@link ForeignKeyOracleTest} compares their order with SQLite's. */
 class CascadeTriggersTest {
@@ -49,6 +51,32 @@ class CascadeTriggersTest {
                             + " INSERT INTO p SELECT i, nullif(i - 1, 0) FROM n");
             execute(connection, "DELETE FROM p WHERE id = 2");
             assertThat(query(connection, "SELECT id FROM p")).containsExactly("1");
+        }
+    }
+
+    /** The order of the changes shows whether the children are searched once for all parents. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            REPLACE INTO note VALUES (OLD.id, 0)                  | p p b b b
+            REPLACE INTO note SELECT OLD.id, count(*) FROM 'B'    | p b b p b
+            REPLACE INTO note SELECT OLD.id, count(*) FROM viewed | p b b p b
+            INSERT INTO relay VALUES (OLD.id)                     | p b b p b
+            SELECT RAISE(FAIL, 'kept') WHERE OLD.id = 3           | p b b p b
+            """)
+    void cascadeRunsForEachRowOnlyIfTheTriggerMayNoticeIt(String body, String order, @TempDir Path directory)
+            throws SQLException {
+        String schema = TABLES.replaceFirst(" REFERENCES p ON DELETE CASCADE", "") + """
+                CREATE VIEW viewed AS SELECT id FROM b;
+                CREATE TABLE relay (id INTEGER PRIMARY KEY);
+                CREATE TRIGGER relayed AFTER INSERT ON relay BEGIN REPLACE INTO note SELECT NEW.id, count(*) FROM b; END;
+                CREATE TRIGGER noted AFTER DELETE ON p BEGIN %s; END;""".formatted(body);
+        try (TestNode node = TestNode.withSchema(directory, schema);
+                Connection connection = node.connect()) {
+            fill(connection);
+            execute(connection, "DELETE FROM p");
+
+            String changed = "SELECT \"table\" FROM corrosion_changes WHERE \"table\" IN ('p', 'b') ORDER BY seq";
+            assertThat(String.join(" ", query(connection, changed))).isEqualTo(order);
         }
     }
 

@@ -167,7 +167,7 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, List
         String running = "batch = -" + batch + " AND " + each(" AND ", i -> "k" + i + " = +" + value.apply(i));
         return probe
                 + note + batch + " * iif(" + atOnce + ", -1, 1)" + values
-                + resolution(running) + "; "
+                + resolution("=", running) + "; "
                 + "DELETE FROM " + batches() + " WHERE " + running + "; ";
     }
 
@@ -181,11 +181,16 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, List
                 + " FROM " + batches() + " b WHERE " + noted + " AND " + lacksParent(i -> "b.k" + i);
     }
 
-    /** Returns the statement that {@link #writes}, or the query for the children that are left. */
-    String resolution(String noted) {
+    /**
+     * Returns the statement that {@link #writes}, or the query for the children that are left.
+     *
+     * @param operator IN, or for a single value {@code =}, with which a scan is faster
+     */
+    String resolution(String operator, String noted) {
         String child = quote(key.child()) + " AS c";
         IntFunction<String> column = i -> "c." + quote(key.columns().get(i));
-        String where = " WHERE (" + each(", ", column) + ") IN (" + missing(noted) + ") AND " + lacksParent(column);
+        String where = " WHERE (" + each(", ", column) + ") " + operator + " (" + missing(noted) + ") AND "
+                + lacksParent(column);
         if (!writes()) {
             return "SELECT 1 FROM " + child + where;
         }

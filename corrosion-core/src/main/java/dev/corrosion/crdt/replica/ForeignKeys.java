@@ -90,7 +90,7 @@ public final class ForeignKeys implements StatementChecks {
 
     int number(ForeignKeyRule rule) {
         return numbers.computeIfAbsent(rule, added -> {
-            rules.add(new Compiled(added, added.missing("batch = ?"), added.resolution("batch = ?")));
+            rules.add(new Compiled(added, added.missing("batch = ?"), added.resolution("IN", "batch = ?")));
             return rules.size() - 1;
         });
     }

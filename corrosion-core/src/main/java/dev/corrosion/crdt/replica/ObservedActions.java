@@ -18,10 +18,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the actions of foreign keys that may run in one statement with a trigger of the user. These run for each row, so that the trigger
+ * Finds the actions of foreign keys that a trigger of the user may notice. These run for each row, so that the trigger
  * sees what it would see in SQLite. The others keep the faster batches.
  */
 final class ObservedActions {
+
+    /** Finds the views, the virtual tables and the tables with triggers of the user, through which a trigger may reach others. */
+    private static final String INDIRECT =
+            "SELECT lower(tbl_name) FROM sqlite_schema WHERE rootpage = 0 AND name NOT GLOB ?";
 
     private ObservedActions() {}
 
@@ -48,25 +52,55 @@ final class ObservedActions {
 
     /** Returns the tables that actions connect with one whose rows are deleted by a trigger, or fire one when an action changes them. */
     private static Set<String> observedTables(Connection connection, List<ForeignKeyRule> actions) throws SQLException {
+        String own = InternalTables.PREFIX + "*";
+        Set<String> revealing = new HashSet<>(PlainSql.texts(connection, INDIRECT, own));
+        revealing.add("raise");
+        for (ForeignKeyRule action : actions) {
+            revealing.addAll(ends(action));
+        }
         Set<String> observed = new HashSet<>();
         PlainSql.forEach(
                 connection,
                 "SELECT tbl_name, sql FROM sqlite_schema WHERE type = 'trigger' AND name NOT GLOB ?",
-                row -> observe(row.getString(1), SqlTokenizer.tokenizeStored(row.getString(2)), actions, observed),
-                InternalTables.PREFIX + "*");
+                row -> {
+                    List<SqlToken> trigger = SqlTokenizer.tokenizeStored(row.getString(2));
+                    if (mayNotice(row.getString(1), trigger, actions, revealing)) {
+                        observe(row.getString(1), trigger, actions, observed);
+                    }
+                },
+                own);
         int known;
         do {
             known = observed.size();
             for (ForeignKeyRule action : actions) {
-                List<String> ends = List.of(
-                        SqlNames.lower(action.parent()),
-                        SqlNames.lower(action.key().child()));
-                if (ends.stream().anyMatch(observed::contains)) {
-                    observed.addAll(ends);
+                if (ends(action).stream().anyMatch(observed::contains)) {
+                    observed.addAll(ends(action));
                 }
             }
         } while (observed.size() > known);
         return observed;
+    }
+
+    private static List<String> ends(ForeignKeyRule action) {
+        return List.of(
+                SqlNames.lower(action.parent()), SqlNames.lower(action.key().child()));
+    }
+
+    /**
+     * Returns false for a trigger that no action fires, and that neither reads nor ends one, such as a log of deleted parents.
+     *
+     * @param revealing words with which it could
+     */
+    private static boolean mayNotice(
+            String table, List<SqlToken> trigger, List<ForeignKeyRule> actions, Set<String> revealing) {
+        // The name of its own table follows ON.
+        long mentions = trigger.stream()
+                .map(token -> token.text().startsWith("'") ? SqlNames.textOf(token.text()) : token.name())
+                .filter(word -> revealing.contains(SqlNames.lower(word)))
+                .count();
+        return mentions > 1
+                || actions.stream()
+                        .anyMatch(action -> SqlNames.same(action.key().child(), table));
     }
 
     private static void observe(
