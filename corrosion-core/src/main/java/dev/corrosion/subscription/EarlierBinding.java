@@ -17,14 +17,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a durable query that release 3269f15c has stored. The journal has only the SQL that results from binding the
+ * Recognizes a durable query that an earlier release has stored. The journal has only the SQL that results from binding the
  * parameters, which was another for times and decimals. So two queries are compared by what no binding changes: their columns,
  * names and values.
  */
 final class EarlierBinding {
 
-    /** What only the present binding writes. */
+    /** What release 3269f15c did not write. */
     private static final Pattern MARK = Pattern.compile("'corrosion:|DECIMAL_REAL");
+
+    /** The releases after it differ in where they write these. */
+    private static final Pattern ADDITION = Pattern.compile("'corrosion:|CAST\\(|IN \\(");
 
     private static final Pattern DECIMAL = Pattern.compile("CAST\\(\\?\\d+ AS ");
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(E[+-]?\\d{1,9})?");
@@ -37,24 +40,32 @@ final class EarlierBinding {
 
     private EarlierBinding() {}
 
-    /** Returns whether a stored query is this query, as the earlier release has bound it. */
+    /** Returns whether a stored query is this query, as an earlier release has bound it. */
     static boolean isSame(Evaluation stored, Evaluation query) {
-        boolean affected = MARK.matcher(query.sql()).find()
-                || DECIMAL.matcher(query.sql()).find()
-                || query.parameters().stream()
-                        .anyMatch(value -> isTime(value) || (value instanceof String text && TimeForms.isDay(text)));
-        if (!(affected || stored.parameters().stream().anyMatch(EarlierBinding::hasOldTime))
-                || MARK.matcher(stored.sql()).find()) {
+        long before = ADDITION.matcher(stored.sql()).results().count();
+        long now = ADDITION.matcher(query.sql()).results().count();
+        if (before == now && MARK.matcher(stored.sql()).find()) {
             return false;
         }
-        Set<Object> before = values(stored);
-        Set<Object> now = values(query);
-        return columns(stored).equals(columns(query))
-                && tokens(stored, Kind.WORD, Kind.QUOTED).equals(tokens(query, Kind.WORD, Kind.QUOTED))
-                && tokens(query, Kind.LITERAL, Kind.NUMBER).containsAll(tokens(stored, Kind.LITERAL, Kind.NUMBER))
-                && now.containsAll(before)
-                // A time now brings its other forms, some of which are in another zone.
-                && now.stream().allMatch(value -> before.contains(value) || isTime(value));
+        return before > now ? isExpanded(query, stored) : isExpanded(stored, query);
+    }
+
+    /** Returns whether a query has all that another has, and only adds forms and comparisons for its decimals and times. */
+    private static boolean isExpanded(Evaluation brief, Evaluation expanded) {
+        boolean affected = MARK.matcher(expanded.sql()).find()
+                || DECIMAL.matcher(expanded.sql()).find()
+                || expanded.parameters().stream()
+                        .anyMatch(value -> isTime(value) || (value instanceof String text && TimeForms.isDay(text)))
+                || brief.parameters().stream().anyMatch(EarlierBinding::hasOldTime);
+        Set<Object> given = values(brief);
+        Set<Object> all = values(expanded);
+        return affected
+                && columns(brief).equals(columns(expanded))
+                && tokens(brief, Kind.WORD, Kind.QUOTED).equals(tokens(expanded, Kind.WORD, Kind.QUOTED))
+                && tokens(expanded, Kind.LITERAL, Kind.NUMBER).containsAll(tokens(brief, Kind.LITERAL, Kind.NUMBER))
+                && all.containsAll(given)
+                // A time brings its other forms, some of which are in another zone.
+                && all.stream().allMatch(value -> given.contains(value) || isTime(value));
     }
 
     private static boolean hasOldTime(@Nullable Object value) {
@@ -86,7 +97,7 @@ final class EarlierBinding {
                 found.add(token.kind() == Kind.WORD ? SqlNames.lower(token.text()) : token.text());
             }
         }
-        found.removeAll(ADDED);
+        found.removeIf(token -> ADDED.contains(token) || MARK.matcher(token).lookingAt());
         return found;
     }
 
@@ -102,7 +113,7 @@ final class EarlierBinding {
             return number.scale() > 0 ? (Object) number.doubleValue() : number;
         }
         String form = sortable(text);
-        // The earlier release had one bound for all times after the year 9999.
+        // Release 3269f15c had one bound for all times after the year 9999.
         return form.startsWith("9999-12-3") || form.matches("Y\\d{10}-\\d\\d-.*") ? "9999-12-31" : form;
     }
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
@@ -97,6 +98,35 @@ class MixedTimesTest {
             }
             return found;
         }
+    }
+
+    static Stream<Arguments> javaTimesBesideTexts() {
+        Instant other = Instant.parse("2020-01-01T00:00:00Z");
+        return Stream.of(
+                Arguments.of("coalesce(at, ?) = '2026-03-01 00:00'", other),
+                Arguments.of("coalesce(at, ?) = '2026-03-01T00:00+09:00'", other.atOffset(ZoneOffset.UTC)),
+                Arguments.of("nullif(at, ?) <= '2026-03-01' AND coalesce(at, ?1) >= due", other),
+                Arguments.of("nullif(paid, ?) IS NULL", MIDNIGHT),
+                Arguments.of("paid IS NOT DISTINCT FROM ?", Timestamp.from(Instant.parse("2026-02-28T15:00:00Z"))),
+                Arguments.of("CASE WHEN id = 1 THEN paid END = ?", DAY),
+                Arguments.of("paid IN (?, '2026-03-01')", MIDNIGHT.plusDays(1)),
+                Arguments.of("paid IN (?)", DAY),
+                Arguments.of("(at NOT IN (?, (SELECT at FROM k))) IS NULL", other));
+    }
+
+    @ParameterizedTest
+    @MethodSource("javaTimesBesideTexts")
+    void comparesAJavaTimeInAChoiceOrBesideTexts(String condition, Object value) throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        run(
+                "INSERT INTO t (id, at, paid, due) VALUES (1, ?, ?, ?)",
+                Instant.parse("2026-02-28T15:00:00Z"),
+                MIDNIGHT,
+                DAY);
+        String query = "SELECT id FROM t WHERE " + condition;
+
+        assertThat(run(query, value)).containsExactly("1");
+        assertThat(node.corrosion.live(Statement.of(query, value)).blockFirst()).hasSize(1);
     }
 
     /** Stores texts as they are, as an import does, and as earlier releases did. */

@@ -1,5 +1,9 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.sql.Connection;
@@ -13,8 +17,10 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the SQL of {@link TypedGrammar} on a node or on PostgreSQL, and gives answers that are equal if their values are. */
@@ -67,6 +73,26 @@ record TypedDatabase(Connection connection, boolean isNode) {
                 statement.setObject(number++, value(parameter.group(1), parameter.group(2)));
             }
             return statement.execute() ? rows(statement.getResultSet()) : "";
+        }
+    }
+
+    /** Returns the first result of a live query that selects only ids, in the form of {@link #answer}. */
+    String live(Corrosion node, String sql) {
+        String text = inDialect(sql, true);
+        Object[] values = PARAMETER
+                .matcher(text)
+                .results()
+                .map(one -> value(one.group(1), one.group(2)))
+                .toArray();
+        try {
+            List<Row> rows = node.live(Statement.of(PARAMETER.matcher(text).replaceAll("?"), values))
+                    .blockFirst();
+            return Objects.requireNonNull(rows).stream()
+                    .map(row -> "[id=" + row.get(0) + "]")
+                    .sorted()
+                    .collect(Collectors.joining("\n"));
+        } catch (CorrosionException e) {
+            return FAILED + e.getMessage();
         }
     }
 

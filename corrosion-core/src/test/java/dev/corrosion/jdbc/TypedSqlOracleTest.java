@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import static dev.corrosion.jdbc.TypedDatabase.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.jdbc.TypedGrammar.Phrase;
 import java.io.IOException;
@@ -90,7 +91,7 @@ class TypedSqlOracleTest {
                         + Integer.getInteger("oracle.port")
                         + "/postgres?user=oracle&stringtype=unspecified&prepareThreshold=0")) {
             TestNode.execute(postgres, "SET search_path = pg_temp;" + TypedDatabase.inDialect(drawn.schema, false));
-            Pair pair = new Pair(drawn.fill(postgres, false), drawn.fill(connection, true));
+            Pair pair = new Pair(drawn.fill(postgres, false), drawn.fill(connection, true), node.corrosion);
             for (Phrase statement : drawn.statements) {
                 Answers answers = pair.ask(statement);
                 count("drawn");
@@ -156,10 +157,16 @@ class TypedSqlOracleTest {
         return new Drawn(grammar, schema.toString(), rows, statements);
     }
 
-    private record Pair(TypedDatabase postgres, TypedDatabase node) {
+    private record Pair(TypedDatabase postgres, TypedDatabase node, Corrosion corrosion) {
 
         Answers ask(Phrase statement) {
-            return new Answers(statement.sql(), postgres.answer(statement.sql()), node.answer(statement.sql()));
+            String sql = statement.sql();
+            Answers answers = new Answers(sql, postgres.answer(sql), node.answer(sql));
+            // A live query has another binding and another plan, and refuses the present.
+            boolean isLive = sql.startsWith("SELECT a.id FROM") && !sql.contains("CURRENT_");
+            return isLive && answers.verdict().equals("same")
+                    ? new Answers("/* live */ " + sql, answers.expected, node.live(corrosion, sql))
+                    : answers;
         }
 
         Answers reduced(Phrase statement, TypedGrammar grammar) {

@@ -14,6 +14,7 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.sql.TimeSql;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -144,11 +146,14 @@ class DurableSubscriptionTest {
         }
     }
 
-    /** The SQL and the values that release 3269f15c stored for a query, and that query. */
+    /** The SQL and the values that an earlier release stored for a query, and that query. */
     static Stream<Arguments> boundEarlier() {
         String select = "SELECT id, title FROM todo WHERE ";
         String noon = "2026-03-01T12:00:00Z";
         Instant time = Instant.parse(noon);
+        String sortable = "2026-03-01T12:00:00.000000000Z";
+        String range = TimeSql.compare("title", ">", time, form -> "?1");
+        String choice = TimeSql.compare("'2026-03-02'", "<", time, form -> "coalesce(title, ?1)");
         return Stream.of(
                 Arguments.of(
                         Statement.of(
@@ -171,8 +176,32 @@ class DurableSubscriptionTest {
                         Statement.of(select + "title <> ?", LocalDate.MAX.toString()),
                         Statement.of(select + "title <> ?", LocalDate.MAX)),
                 Arguments.of(
+                        Statement.of(select + "(" + choice + ")", sortable),
+                        Statement.of(select + "coalesce(title, ?) > '2026-03-02'", time)),
+                Arguments.of(
+                        Statement.of(select + "(" + range + ") AND ?2 COLLATE NOCASE > id", sortable, 2.5),
+                        Statement.of(select + "title > ? AND ? COLLATE NOCASE > id", time, new BigDecimal("2.5"))),
+                Arguments.of(
+                        Statement.of(
+                                select + "(" + range + ") AND title NOT IN ('x',?2,?3)",
+                                sortable,
+                                "12:00:01",
+                                "12:00:01.000000000"),
+                        Statement.of(select + "title > ? AND title NOT IN (?, 'x')", time, LocalTime.of(12, 0, 1))),
+                Arguments.of(
                         Statement.of(select + "id * ? > 1", 1.5),
                         Statement.of(select + "id * ? > 1", new BigDecimal("1.50"))));
+    }
+
+    @Test
+    void doesNotContinueAQueryWithAnotherComparisonOfATime() {
+        Subscriber before = subscribe(Statement.of("SELECT id FROM todo WHERE title > ?", Instant.EPOCH));
+        restart(() -> {});
+        Statement changed = Statement.of("SELECT id FROM todo WHERE title < ?", Instant.EPOCH);
+
+        StepVerifier.create(node.subscribe(changed, DURABLE.from(before.subscription, before.changeId)))
+                .expectError(SubscriptionLostException.class)
+                .verify(SOON);
     }
 
     @ParameterizedTest

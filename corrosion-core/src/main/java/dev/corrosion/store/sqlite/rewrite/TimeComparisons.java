@@ -165,8 +165,13 @@ final class TimeComparisons {
             List<Time> calculated = items.isEmpty() || type == null
                     ? List.of()
                     : values.stream().flatMap(value -> times.of(value).stream()).toList();
-            calculated.forEach(
-                    time -> parts.put(time.node().span(), time.kind() == Kind.WRITTEN ? time.given() : time.stored()));
+            calculated.forEach(time -> parts.put(time.node().span(), time.stored()));
+            for (Expr value : calculated.isEmpty() ? List.<Expr>of() : values) {
+                Time only = times.only(value);
+                if (only != null && only.kind() == Kind.WRITTEN) {
+                    parts.put(only.node().span(), only.given()); // an old row may have its offset
+                }
+            }
             boolean hasTexts = type != null
                     && (!calculated.isEmpty()
                             || !times.texts(values, type, true).isEmpty());
@@ -259,7 +264,11 @@ final class TimeComparisons {
         } else if (type == null) {
             return isOfJson(right) ? withJson(left, operator, right) : null;
         }
-        List<Time> texts = calculatedTexts.isDay(left) ? List.of() : times.texts(List.of(right), type, true);
+        // The texts in a choice have become times of its own column.
+        boolean hasOwnType =
+                times.ofColumn(right) == TimeType.TIMESTAMP && (type == TimeType.DATE || areOfOneRow(left, right));
+        List<Time> texts =
+                hasOwnType || calculatedTexts.isDay(left) ? List.of() : times.texts(List.of(right), type, true);
         if (!texts.isEmpty()) {
             return withText(left, operator, right, texts);
         } else if (!operator.isRange() && hasElement(type, List.of(right))) {
@@ -282,15 +291,17 @@ final class TimeComparisons {
                 && SqlNames.same(call.name(), "date")) {
             return withToday(call, operator, date);
         }
-        Reference column = sql.column(other);
-        if (column == null || column.column().type().kind() != ValueType.Kind.OTHER) {
+        ValueType type = sql.type(other);
+        if (sql.column(other) == null
+                ? times.ofColumnOrCast(other) != TimeType.TIMESTAMP
+                : type.kind() != ValueType.Kind.OTHER) {
             return null;
         }
-        String compared = edits.text(other);
+        String compared = edits.operand(other);
         String is = " " + operator.sql() + " ";
         String distant = TimeSql.isOldDistant(compared);
         TimeRanges ranges = new TimeRanges(sql, edits, other);
-        if (column.column().type().time() != TimeType.TIMESTAMP) {
+        if (type.time() != TimeType.TIMESTAMP) {
             return switch (operator) {
                 case GREATER, GREATER_OR_EQUAL -> ranges.exactlyFrom(operator.sql(), date);
                 case LESS, LESS_OR_EQUAL -> compared + is + date + " AND NOT (" + distant + ")";
@@ -462,7 +473,7 @@ final class TimeComparisons {
             return TimeSql.compare(other, operator.sql(), time, form -> SqlNames.literal(form.apply(time)));
         }
         if (isAlone && operator == Operator.EQUAL && value.matches("\\?\\d+|replace\\(\\?\\d+, 'Z', '\\+00:00'\\)")) {
-            return other + " IN " + KeyForms.all(value);
+            return other + " IN (SELECT value FROM json_each(" + TimeRoutines.FORMS_IN_ZONE + "(" + value + ")))";
         }
         String is = " " + operator.sql() + " ";
         String hasDate = "substr(" + value + ", 5, 1) = '-'";
@@ -484,7 +495,7 @@ final class TimeComparisons {
     private @Nullable String ofColumns(Expr left, Operator operator, Expr right) {
         Reference first = sql.column(left);
         Reference second = sql.column(right);
-        boolean isJoin = first == null || second == null || !first.isOfSameRow(second);
+        boolean isJoin = !areOfOneRow(left, right);
         // A day of SQLite's function is in UTC, as the texts of instants are.
         boolean areOfOneType = sql.type(left).time() == sql.type(right).time()
                 || Stream.of(left, right)
@@ -527,6 +538,16 @@ final class TimeComparisons {
                 ? edits.text(left) + " IN " + KeyForms.both(edits.text(right)) + " AND " + edits.text(right) + " IN "
                         + KeyForms.both(edits.text(left))
                 : null;
+    }
+
+    private boolean areOfOneRow(Expr left, Expr right) {
+        List<Expr.Name> names = left.all(Expr.Name.class);
+        Reference first = names.isEmpty() ? null : sql.column(names.get(0));
+        return first != null
+                && Stream.of(left, right).allMatch(side -> side.has(Expr.Name.class) && !side.has(Select.class))
+                && Stream.concat(names.stream(), right.all(Expr.Name.class).stream())
+                        .map(sql::column)
+                        .allMatch(other -> other != null && other.isOfSameRow(first));
     }
 
     private String inBothKinds(Expr searched, Expr time) {

@@ -55,6 +55,9 @@ public final class TimeRoutines {
     /** Returns a JSON array with a text, and the forms of the time that it is for {@link #OF_TEXT}. */
     static final String FORMS = "time_forms";
 
+    /** Like {@link #FORMS}, but an instant is equal to the local time in the zone of this process, and not to that in UTC. */
+    static final String FORMS_IN_ZONE = "time_forms_in_zone";
+
     /** Refuses the text of a time. */
     static final String NUMBER = "time_as_number";
 
@@ -79,18 +82,24 @@ public final class TimeRoutines {
         create(connection, OF_TEXT, TimeTexts::normalized);
         create(connection, SORT_KEY, TimeRoutines::sortKey);
         create(connection, OTHER, TimeRoutines::other);
-        create(connection, FORMS, text -> {
-            Object time = TimeForms.parse(TimeTexts.normalized(text));
-            return time == null
-                    ? "[]"
-                    : "[\"" + text.strip() + "\",\"" + String.join("\",\"", StoredTimes.all(time)) + "\"]";
-        });
+        create(connection, FORMS, text -> forms(text, time -> time));
+        create(
+                connection,
+                FORMS_IN_ZONE,
+                text -> forms(text, time -> time instanceof Instant at ? new TimeForms.Stamp(at) : time));
         create(connection, NUMBER, text -> {
             if (TimeForms.isDay(text) || TimeForms.parse(text) != null) {
                 throw new DateTimeException(TimeSql.noNumber(text));
             }
             return text;
         });
+    }
+
+    private static String forms(String text, UnaryOperator<Object> meaning) {
+        Object time = TimeForms.parse(TimeTexts.normalized(text));
+        return time == null
+                ? "[]"
+                : "[\"" + text.strip() + "\",\"" + String.join("\",\"", StoredTimes.all(meaning.apply(time))) + "\"]";
     }
 
     private static String dateTime(String text) {

@@ -305,8 +305,11 @@ final class TimeValues {
         if (listed == null) {
             listed = sql.nodes.stream()
                     .filter(node -> node instanceof Expr.In in && in.members() instanceof Expr.Parentheses)
-                    .flatMap(in -> ((Expr.In) in).members().all(Expr.Parameter.class).stream())
-                    .map(Expr.Parameter::number)
+                    .flatMap(in -> ((Expr.Parentheses) ((Expr.In) in).members()).items().stream())
+                    .flatMap(item -> item.row().stream())
+                    .flatMap(this::places)
+                    .filter(Expr.Parameter.class::isInstance)
+                    .map(parameter -> ((Expr.Parameter) parameter).number())
                     .collect(Collectors.toSet());
         }
         return listed;

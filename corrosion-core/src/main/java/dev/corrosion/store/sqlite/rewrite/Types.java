@@ -142,7 +142,7 @@ final class Types {
         String literal = sql.literal(value);
         return literal == null
                 ? (value instanceof Expr.Call call && SqlNames.same(call.name(), "datetime"))
-                        || sql.mark(value).equals(TimeSql.WRITTEN)
+                        || Set.of(TimeSql.WRITTEN, TimeSql.WRITTEN_IN_UTC).contains(sql.mark(value))
                 : Stream.of(TimeType.TIMESTAMP, TimeType.TIME)
                         .anyMatch(type -> TimeTexts.isTime(SqlNames.textOf(literal), type));
     }

@@ -5,7 +5,6 @@ import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.sql.StoredTimes;
 import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.binding.Place.Trait;
 import dev.corrosion.sql.binding.Place.Use;
@@ -15,24 +14,18 @@ import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.values.internal.TimeForms;
+import dev.corrosion.values.internal.TimeForms.Stamp;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * is said of {@code ?} here also holds for an expression that passes its value on; see {@link Place}.
  *
  * <ul>
- *   <li>{@code IN (?)} gets a parameter for each element of a list.
+ *   <li>{@code IN (?)} gets a parameter for each element of a list; see {@link InLists}.
  *   <li>{@code id = ?} becomes {@code id IN (?, ?)} if rows may have the value in {@link StoredForms#second two forms}.
  *   <li>A time is compared and written through {@link TimeSql}.
  *   <li>A compared decimal becomes {@code CAST(? AS NUMERIC)}, with which SQLite reads a TEXT column as numbers.
@@ -50,11 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class Binding {
 
     private static final int MAX_DEPTH = 64;
-
-    /** In a longer list, a time is looked for only in its own two forms, so that it counts as two values at most. */
-    private static final int SHORT_LIST = 1000;
-
-    private static final Comparator<@Nullable Object> VALUE_ORDER = Comparator.nullsFirst(Binding::compare);
 
     /** The form in which an operand gets the values of its parameters. */
     enum Form {
@@ -79,6 +67,7 @@ final class Binding {
 
     private final Map<Object, String> shared = new HashMap<>();
     private final Pages pages;
+    private final InLists lists;
 
     /** The text that a time gets in an operand whose form is not the usual one. */
     private Function<Object, String> timeForm = TimeForms::sortable;
@@ -101,6 +90,7 @@ final class Binding {
         this.binaryUuids = binaryUuids;
         this.uses = uses;
         this.pages = new Pages(this, uses);
+        this.lists = new InLists(this, conversion, sql, binaryUuids);
     }
 
     /** @param values value of parameter n at index n - 1 */
@@ -194,8 +184,9 @@ final class Binding {
                 return condition(comparisons, part instanceof Expr.Between range && range.negated());
             }
         }
-        if (part instanceof Expr.In in && in.members() instanceof Expr.Parentheses list && needsRewrite(list)) {
-            return in(in, list);
+        if (part instanceof Expr.In in && in.members() instanceof Expr.Parentheses list && lists.needRewrite(list)) {
+            rewritten = true;
+            return lists.in(in, list);
         }
         if ((form == Form.USUAL || !part.span().equals(whole)) && isComparedDecimal(part)) {
             rewritten = true;
@@ -216,12 +207,12 @@ final class Binding {
         return false;
     }
 
-    private static String numeric(String operand) {
+    static String numeric(String operand) {
         return "CAST(" + operand + " AS NUMERIC)";
     }
 
     /** Returns SQL that is true for numbers and their texts. */
-    private static String isNumber(String operand) {
+    static String isNumber(String operand) {
         return operand + " = " + numeric(operand);
     }
 
@@ -241,8 +232,10 @@ final class Binding {
         }
         if (value != null && TimeForms.isTime(value)) {
             rewritten = true;
-            // A subscription is analysed as it is written, so the node must not replace a part.
-            return form == Form.USUAL && binaryUuids
+            // The text of a subscription is its identity, so it gets a mark only for a time that also finds local
+            // times.
+            boolean isMarked = binaryUuids || (value instanceof Stamp && place.isCompared());
+            return form == Form.USUAL && isMarked
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));
         }
@@ -298,10 +291,12 @@ final class Binding {
         Object found = null;
         for (Expr.Parameter parameter : uses.parameters(operand)) {
             Object value = given(parameter);
-            boolean arrives = !uses.place(parameter).is(Trait.CALCULATED)
-                    || value instanceof BigDecimal
-                    || TimeForms.isTime(value)
-                    || ParameterValues.isSimple(value);
+            Place place = uses.place(parameter);
+            boolean isCertain = !place.is(Trait.CALCULATED) && !place.is(Trait.OPTIONAL);
+            // A choice between a time and a column has the type of the column, which only the node knows.
+            boolean arrives = TimeForms.isTime(value)
+                    ? isCertain || !operand.has(Expr.Name.class)
+                    : !place.is(Trait.CALCULATED) || value instanceof BigDecimal || ParameterValues.isSimple(value);
             if (arrives && (found == null || second(value) != null || TimeForms.isTime(value))) {
                 found = value;
             }
@@ -328,7 +323,7 @@ final class Binding {
                         && now.keyword().equals("CURRENT_TIMESTAMP"));
     }
 
-    private boolean hasTime(Expr operand) {
+    boolean hasTime(Expr operand) {
         return operand.row().stream().map(this::value).anyMatch(TimeForms::isTime);
     }
 
@@ -356,17 +351,6 @@ final class Binding {
     boolean needsTwoForms(@Nullable Object value) {
         // As a number, a decimal with too many digits would also equal its neighbours.
         return value instanceof BigDecimal decimal ? !Writers.isExact(decimal) : second(value) != null;
-    }
-
-    private boolean needsRewrite(Expr.Parentheses list) {
-        for (Expr item : list.items()) {
-            Object value = value(item);
-            boolean several = item.bare() instanceof Expr.Parameter && !ParameterValues.isStandard(value);
-            if (several || hasTime(item) || value instanceof BigDecimal || second(value) != null) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private String condition(List<Comparison> comparisons, boolean negated) {
@@ -423,123 +407,7 @@ final class Binding {
         return text;
     }
 
-    private String in(Expr.In in, Expr.Parentheses list) {
-        rewritten = true;
-        String left = copy(in.value());
-        int width = in.value().row().size();
-        if (width > 1 || !Chains.isPlain(in.value()) || !hasOnlyExactDecimals(list)) {
-            String keywords =
-                    sql.text().substring(in.value().span().end(), list.span().start());
-            return left + keywords + items(list, width, true);
-        }
-        // A list ignores a CAST of its items, so texts that are numbers are cast instead. No number is at least '',
-        // and with the hint SQLite knows that, and searches the index of a numeric column.
-        return (in.negated() ? "(NOT (" : "((") + left + " IN " + items(list, 1, false) + " OR likelihood(" + left
-                + " >= '', 0.0) AND " + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, 1, false)
-                + "))";
-    }
-
-    /** Returns whether the list has decimals, and SQLite has a number for each of them. */
-    private boolean hasOnlyExactDecimals(Expr.Parentheses list) {
-        List<BigDecimal> decimals = list.items().stream()
-                .flatMap(item -> values(item).stream())
-                .filter(BigDecimal.class::isInstance)
-                .map(BigDecimal.class::cast)
-                .toList();
-        return !decimals.isEmpty() && decimals.stream().allMatch(Writers::isExact);
-    }
-
-    /** Returns the values for which an item of an IN stands. */
-    private List<@Nullable Object> values(Expr item) {
-        Object value = value(item);
-        List<@Nullable Object> elements =
-                item.bare() instanceof Expr.Parameter ? ParameterValues.elements(value) : null;
-        if (elements == null) {
-            return Collections.singletonList(value);
-        }
-        elements.replaceAll(conversion::plain);
-        return elements;
-    }
-
-    /** Sorts the values, since the order of a Set differs between processes, and a durable query must stay the same. */
-    private String items(Expr.Parentheses list, int width, boolean bothForms) {
-        StringJoiner text = new StringJoiner(",", "(", ")");
-        Set<@Nullable Object[]> rows = new TreeSet<>((one, other) -> Arrays.compare(one, other, VALUE_ORDER));
-        for (Expr item : list.items()) {
-            if (item.bare() instanceof Expr.Parameter) {
-                List<@Nullable Object> elements = values(item);
-                boolean brief = elements.size() * width * list.items().size() > SHORT_LIST;
-                elements.forEach(element -> addRows(rows, element, width, bothForms, brief));
-                continue;
-            }
-            if (hasTime(item)) {
-                List<List<String>> forms = item.row().stream()
-                        .map(column -> forms(column, list.items().size() * width > SHORT_LIST))
-                        .toList();
-                combinations(forms).forEach(row -> text.add("(" + String.join(",", row) + ")"));
-                continue;
-            }
-            text.add(copy(item, Form.FIRST));
-            if (bothForms && second(value(item)) != null) {
-                text.add(copy(item, Form.SECOND));
-            }
-        }
-        for (@Nullable Object[] row : rows) {
-            text.add(
-                    row.length == 1
-                            ? add(row[0])
-                            : Stream.of(row).map(this::add).collect(Collectors.joining(",", "(", ")")));
-        }
-        return text.toString();
-    }
-
-    /** Returns an operand in each form of its time. */
-    private List<String> forms(Expr operand, boolean brief) {
-        Object value = value(operand);
-        return value == null || !TimeForms.isTime(value)
-                ? List.of(copy(operand))
-                : (brief ? StoredTimes.own(value) : StoredTimes.all(value))
-                        .stream().map(form -> copy(operand, time -> form)).toList();
-    }
-
-    /** Returns the rows that have one of the alternatives in each column. */
-    private <T extends @Nullable Object> List<List<T>> combinations(List<? extends List<? extends T>> columns) {
-        List<List<T>> rows = List.of(List.of());
-        for (List<? extends T> alternatives : columns) {
-            requireRoom(rows.size() * alternatives.size());
-            List<List<T>> longer = new ArrayList<>();
-            for (List<T> row : rows) {
-                for (T next : alternatives) {
-                    longer.add(new ArrayList<>(row));
-                    longer.get(longer.size() - 1).add(next);
-                }
-            }
-            rows = longer;
-        }
-        return rows;
-    }
-
-    private void addRows(
-            Set<@Nullable Object[]> rows, @Nullable Object element, int width, boolean bothForms, boolean brief) {
-        List<@Nullable Object> components = width > 1 || element instanceof Object[]
-                ? ParameterValues.tuple(element, width)
-                : Collections.singletonList(element);
-        List<List<? extends @Nullable Object>> columns = new ArrayList<>();
-        for (Object component : components) {
-            Object value = conversion.plain(component);
-            if (value != null && TimeForms.isTime(value)) {
-                columns.add(brief ? StoredTimes.own(value) : StoredTimes.all(value));
-                continue;
-            }
-            Object first = stored(value, Use.EQUALITY);
-            Object other = bothForms ? StoredForms.second(value, binaryUuids && width == 1) : null;
-            columns.add(other == null ? Collections.singletonList(first) : Arrays.asList(first, other));
-        }
-        this.<@Nullable Object>combinations(columns).forEach(row -> rows.add(row.toArray()));
-        requireRoom(rows.size() * width);
-    }
-
-    private @Nullable Object stored(@Nullable Object value, Use use) {
+    @Nullable Object stored(@Nullable Object value, Use use) {
         String digits = use == Use.STORED && value instanceof BigDecimal decimal ? StoredForms.digits(decimal) : null;
         Object stored = digits == null ? conversion.stored(value) : digits;
         if (value != null && !ParameterValues.isStandard(value) && stored instanceof String text) {
@@ -548,7 +416,7 @@ final class Binding {
         return stored;
     }
 
-    private @Nullable Object second(@Nullable Object value) {
+    @Nullable Object second(@Nullable Object value) {
         return StoredForms.second(value, binaryUuids);
     }
 
@@ -557,13 +425,13 @@ final class Binding {
         return shared.computeIfAbsent(stored, this::add);
     }
 
-    private String add(@Nullable Object stored) {
+    String add(@Nullable Object stored) {
         requireRoom(1);
         bound.add(stored);
         return "?" + bound.size();
     }
 
-    private void requireRoom(int values) {
+    void requireRoom(int values) {
         if (bound.size() + values > ParameterBinder.MAX_VALUES) {
             throw new IllegalArgumentException(
                     "the statement has more than " + ParameterBinder.MAX_VALUES
@@ -573,15 +441,5 @@ final class Binding {
 
     private String name() {
         return names.isEmpty() ? Integer.toString(current) : names.get(current - 1);
-    }
-
-    @SuppressWarnings("unchecked") // both are of the same class: Long, Double or String
-    private static int compare(Object one, Object other) {
-        if (one.getClass() != other.getClass()) {
-            return one.getClass().getName().compareTo(other.getClass().getName());
-        }
-        return one instanceof byte[] bytes
-                ? Arrays.compareUnsigned(bytes, (byte[]) other)
-                : ((Comparable<Object>) one).compareTo(other);
     }
 }

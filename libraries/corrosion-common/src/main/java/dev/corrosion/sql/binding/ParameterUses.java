@@ -4,6 +4,7 @@ import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TimeType;
 import dev.corrosion.sql.binding.Place.Trait;
 import dev.corrosion.sql.binding.Place.Use;
 import dev.corrosion.sql.syntax.Expr;
@@ -276,7 +277,9 @@ final class ParameterUses {
             visit(collated.value(), passes ? place.forParts() : UNUSED, context);
         } else if (expression instanceof Expr.Cast cast) {
             boolean toText = Affinity.of(cast.type(), false) == Affinity.TEXT;
-            visit(cast.value(), place.withIf(!toText, Trait.CALCULATED), context);
+            TimeType time = TimeType.of(cast.type());
+            boolean takesPart = time == TimeType.DATE || time == TimeType.TIME;
+            visit(cast.value(), (takesPart ? UNUSED : place).withIf(!toText, Trait.CALCULATED), context);
         } else if (expression instanceof Expr.Case choice) {
             choice(choice, place.withIf(true, Trait.OPTIONAL), context);
         } else if (expression instanceof Expr.Call call) {
