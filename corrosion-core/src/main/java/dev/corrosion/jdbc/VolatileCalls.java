@@ -118,7 +118,9 @@ final class VolatileCalls {
             } else if (called && name.equals("randomblob")) {
                 always.add(new Signature(name, 1));
             } else if (called && !TimeFunctions.timeArguments(name).isEmpty()) {
-                List<List<SqlToken>> arguments = Nesting.items(tokens, i + 1);
+                boolean isEmpty = SqlToken.isAt(tokens, i + 2, "*")
+                        || (SqlToken.isAt(tokens, i + 2, "ALL") && SqlToken.isAt(tokens, i + 3, ")"));
+                List<List<SqlToken>> arguments = isEmpty ? List.of() : Nesting.items(tokens, i + 1);
                 (readsClock(name, arguments) ? always : withNow).add(new Signature(name, arguments.size()));
                 if (name.equals("datetime") && readsClock(name, arguments)) {
                     always.add(new Signature(name, arguments.size() + 1)); // likewise

@@ -61,6 +61,8 @@ class RepeatableFunctionsTest {
 
             execute(connection, "DELETE FROM plain WHERE unixepoch(at) < unixepoch()");
             assertThat(query(connection, replaced)).containsExactly("unixepoch/0");
+            execute(connection, "DELETE FROM plain WHERE at < date(*)");
+            assertThat(query(connection, replaced)).contains("date/0");
         }
     }
 
