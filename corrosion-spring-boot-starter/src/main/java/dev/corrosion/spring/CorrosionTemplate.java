@@ -187,7 +187,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current rows of a query. */
     public <T> Flux<T> query(Class<T> type, Statement statement) {
-        return query(mappers.of(type), statement);
+        return query(mappers.of(type, statement.sql()), statement);
     }
 
     /** Returns the current rows of a query. */
@@ -209,7 +209,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current row of a query; see {@link #queryOne(Class, String, Object...)}. */
     public <T> Mono<T> queryOne(Class<T> type, Statement statement) {
-        return queryOne(mappers.of(type), statement);
+        return queryOne(mappers.of(type, statement.sql()), statement);
     }
 
     /** Returns the current row of a query; see {@link #queryOne(Class, String, Object...)}. */
@@ -276,7 +276,7 @@ public final class CorrosionTemplate implements AutoCloseable {
      * intermediate results, but always receives the latest.
      */
     public <T> Flux<List<T>> live(Class<T> type, String sql, @Nullable Object... params) {
-        return live(mappers.of(type), Statement.of(sql, params));
+        return live(type, Statement.of(sql, params));
     }
 
     /** Returns the complete result of a query after each change; see {@link #live(Class, String, Object...)}. */
@@ -286,7 +286,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the complete result of a query after each change; see {@link #live(Class, String, Object...)}. */
     public <T> Flux<List<T>> live(Class<T> type, Statement statement) {
-        return live(mappers.of(type), statement);
+        return live(mappers.of(type, statement.sql()), statement);
     }
 
     /** Returns the complete result of a query after each change; see {@link #live(Class, String, Object...)}. */

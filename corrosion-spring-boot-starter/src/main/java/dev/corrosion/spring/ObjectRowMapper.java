@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,10 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
     private final ObjectShape.Factory factory;
     private final List<Target> parameters;
     private final List<Property> properties;
+
+    /** The types that {@link TextOrder} concerns, by the names of their parameters and properties. */
+    private final Map<String, Class<?>> withTextOrder = new HashMap<>();
+
     private volatile @Nullable Plan plan;
 
     ObjectRowMapper(Class<T> type, CorrosionConversions conversions) {
@@ -36,6 +41,18 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
         this.properties = shape.properties().stream()
                 .filter(property -> !taken.contains(normalised(property.target().name())))
                 .toList();
+        Stream.concat(parameters.stream(), properties.stream().map(Property::target))
+                .filter(target -> TextOrder.concerns(target.type().toClass()))
+                .forEach(target -> withTextOrder.put(
+                        normalised(target.name()), target.type().toClass()));
+    }
+
+    boolean hasTextOrder() {
+        return !withTextOrder.isEmpty();
+    }
+
+    @Nullable Class<?> withTextOrder(String column) {
+        return withTextOrder.get(normalised(column));
     }
 
     @Override

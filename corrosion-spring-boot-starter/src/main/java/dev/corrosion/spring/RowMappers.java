@@ -26,6 +26,17 @@ final class RowMappers {
         return (RowMapper<T>) mappers.computeIfAbsent(type, this::create);
     }
 
+    /** Returns the mapper for the rows of a query. */
+    <T> RowMapper<T> of(Class<T> type, String sql) {
+        RowMapper<T> mapper = of(type);
+        if (mapper instanceof ObjectRowMapper<T> object && object.hasTextOrder()) {
+            return new TextOrder<>(mapper, object::withTextOrder, TextOrder.sortedColumns(sql));
+        }
+        return TextOrder.concerns(type)
+                ? new TextOrder<>(mapper, column -> type, TextOrder.sortedColumns(sql))
+                : mapper;
+    }
+
     /**
      * Checks that rows with the given columns can be mapped to a type.
      *
@@ -73,6 +84,9 @@ final class RowMappers {
     /** Maps a row, and returns null where the mapper of a simple type would refuse a NULL. */
     @SuppressWarnings("unchecked") // the mapper converts to its own type
     static <T> @Nullable T mapNullable(RowMapper<T> mapper, Row row) {
+        if (mapper instanceof TextOrder<T> order) {
+            return mapNullable(order.mapper(), order.checked(row));
+        }
         return (RowMapper<?>) mapper instanceof SingleColumn single ? (T) single.value(row) : mapper.map(row);
     }
 

@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
@@ -12,8 +13,11 @@ import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionOptions;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.Month;
+import java.time.Period;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -71,6 +75,41 @@ class CorrosionTemplateTests {
 
     private static Row todo(String id, String title, long done) {
         return Row.of(COLUMNS, id, title, done);
+    }
+
+    record Opening(String shop, DayOfWeek weekDay) {}
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM hours ORDER BY shop, week_day DESC",
+                "SELECT shop, h.day AS week_day FROM hours h ORDER BY h.day",
+                "SELECT shop, week_day FROM hours ORDER BY 2",
+                "SELECT shop, min(day) AS week_day FROM hours GROUP BY shop"
+            })
+    void refusesDaysThatAreSortedByTheirNames(String sql) {
+        node.rows = List.of(Row.of(List.of("shop", "week_day"), "north", "FRIDAY"));
+        assertThatThrownBy(() -> template.query(Opening.class, sql).blockLast())
+                .isInstanceOf(RowMappingException.class)
+                .hasMessageContaining("sorts week_day by the alphabet");
+        assertThat(template.query(Opening.class, "SELECT * FROM hours ORDER BY shop")
+                        .blockLast())
+                .isNotNull();
+
+        node.rows = List.of(Row.of(List.of("shop", "week_day"), "north", 5L));
+        assertThat(template.query(Opening.class, sql).blockLast()).isEqualTo(new Opening("north", DayOfWeek.FRIDAY));
+    }
+
+    @Test
+    void refusesTheGreatestOfMonthsAndPeriodsButNotItsAbsence() {
+        String sql = "SELECT max(x) FROM t";
+        for (Object value : List.of(Month.MAY, Period.ofDays(9))) {
+            node.rows = List.of(Row.of(List.of("max(x)"), value.toString()));
+            assertThatThrownBy(() -> template.queryOne(value.getClass(), sql).block())
+                    .hasMessageContaining("by the alphabet");
+        }
+        node.rows = List.of(Row.of(List.of("max(x)"), new Object[] {null}));
+        assertThat(template.queryOne(Month.class, sql).blockOptional()).isEmpty();
     }
 
     @Test
