@@ -73,12 +73,11 @@ public final class UserSql {
         if (!(connection instanceof DriverConnection own) || !Rewrite.mayChange(sql)) {
             return Rewritten.unchanged(sql);
         }
-        Rewritten usual = own.userSql().get(new Key(sql, use, Variant.USUAL));
-        if (usual.suits(values)) {
-            return usual;
-        }
-        return own.userSql()
-                .get(new Key(sql, use, reading(() -> usual.assumptions().checkedVariant(values))));
+        UserSql known = own.userSql();
+        Rewritten usual = known.get(new Key(sql, use, Variant.USUAL));
+        return usual.suits(values)
+                ? usual
+                : known.get(new Key(sql, use, reading(() -> usual.assumptions().checkedVariant(values))));
     }
 
     /** Returns whether statements get another value for a generated column than the one that SQLite has. */
@@ -91,7 +90,9 @@ public final class UserSql {
     public static String inTrigger(Connection connection, String sql, String table) throws SQLException {
         Catalog catalog = current(connection);
         Rewritten rewritten = reading(() -> Rewrite.inTrigger(sql, catalog, table));
-        requireNoRefusal(rewritten);
+        if (rewritten.refusal() != null) {
+            throw error(rewritten.refusal());
+        }
         return rewritten.sql();
     }
 
@@ -176,7 +177,7 @@ public final class UserSql {
                 reading(() -> Rewrite.of(key.sql(), Objects.requireNonNull(catalog), key.use(), key.variant()));
         if (rewritten.refusal() != null) {
             PlainSql.prepare(connection, key.sql()).close(); // SQLite explains a wrong syntax better
-            requireNoRefusal(rewritten);
+            throw error(rewritten.refusal());
         }
         if (!rewritten.unknown().isEmpty()) {
             requireColumns(rewritten);
@@ -184,10 +185,8 @@ public final class UserSql {
         return rewritten;
     }
 
-    private static void requireNoRefusal(Rewritten rewritten) throws SQLException {
-        if (rewritten.refusal() != null) {
-            throw new SQLiteException(rewritten.refusal(), SQLiteErrorCode.SQLITE_ERROR);
-        }
+    private static SQLException error(@Nullable String message) {
+        return new SQLiteException(message, SQLiteErrorCode.SQLITE_ERROR);
     }
 
     private static <T> T reading(Supplier<T> rewriting) throws SQLException {
@@ -198,7 +197,7 @@ public final class UserSql {
         } catch (HeapFullException e) {
             throw e;
         } catch (CorrosionException e) {
-            throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_ERROR);
+            throw error(e.getMessage());
         }
     }
 
@@ -208,10 +207,8 @@ public final class UserSql {
         } catch (SQLException e) {
             for (String name : rewritten.unknown()) {
                 if (SqlErrors.reason(e).equals("no such column: " + name)) {
-                    throw new SQLiteException(
-                            "no such column: " + SqlNames.quote(name) + "; correct the name, or write "
-                                    + SqlNames.literal(name) + " if it is a text",
-                            SQLiteErrorCode.SQLITE_ERROR);
+                    throw error("no such column: " + SqlNames.quote(name) + "; correct the name, or write "
+                            + SqlNames.literal(name) + " if it is a text");
                 }
             }
         }

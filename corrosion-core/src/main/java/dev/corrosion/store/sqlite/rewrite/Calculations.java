@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Replaces the operators and functions that calculate with decimals, and keeps for each the SQL that gives all its digits. */
@@ -36,6 +37,9 @@ final class Calculations {
     /** SQL for casts to types that SQLite lacks, and for which it would read a number from the start of a text. */
     private static final Map<String, String> CASTS = Map.of(
             "uuid", "lower(@)", "boolean", TRUTH, "bool", TRUTH, "json", "CAST(@ AS TEXT)", "jsonb", "CAST(@ AS TEXT)");
+
+    /** A literal that keeps its digits and its scale as a REAL, which Java reads faster than a text. */
+    private static final Pattern SHORT = Pattern.compile("\\d{1,6}\\.\\d{0,3}[1-9]");
 
     private final TypedSql sql;
     private final Edits edits;
@@ -153,7 +157,8 @@ final class Calculations {
         } else if (reference == null
                 && atom instanceof Expr.Literal number
                 && sql.type(number).isLiteral()) {
-            digits.put(number, new Digits(SqlNames.literal(Types.digits(number)), false));
+            String text = Types.digits(number);
+            digits.put(number, new Digits(SHORT.matcher(text).matches() ? text : SqlNames.literal(text), false));
         }
     }
 
@@ -234,12 +239,9 @@ final class Calculations {
             }
             String instead = CASTS.get(SqlNames.lower(cast.type()));
             if (instead != null) {
-                edits.replace(
-                        cast,
-                        edits.isRepeatable(value)
-                                ? instead.replace("@", edits.text(value))
-                                : "(SELECT " + instead.replace("@", "value") + " FROM (SELECT " + edits.text(value)
-                                        + " AS value))");
+                String text = edits.text(value);
+                String once = "(SELECT " + instead.replace("@", "value") + " FROM (SELECT " + text + " AS value))";
+                edits.replace(cast, edits.isRepeatable(value) ? instead.replace("@", text) : once);
             }
         } else if (decimal.precision() > 0) {
             call(cast, "cast", exact(value), String.valueOf(decimal.precision()), String.valueOf(decimal.scale()));
@@ -253,10 +255,8 @@ final class Calculations {
             String text = edits.operand(value);
             String checked = DecimalFunctions.call("add", false, text, "0");
             if (value instanceof Expr.Name) {
-                edits.replace(
-                        cast,
-                        "CAST(iif(" + text + " = CAST(" + text + " AS NUMERIC), " + text + ", " + checked
-                                + ") AS NUMERIC)");
+                String isNumber = text + " = CAST(" + text + " AS NUMERIC)";
+                edits.replace(cast, "CAST(iif(" + isNumber + ", " + text + ", " + checked + ") AS NUMERIC)");
             } else if (sql.type(value).kind() != Kind.ANY) {
                 edits.replace(cast, "CAST(" + checked + " AS NUMERIC)");
             }
@@ -347,12 +347,9 @@ final class Calculations {
     /** With its own min or max, SQLite takes the other columns from the row that has it. */
     private void extreme(Expr.Call call, String name, Expr value) {
         compared(value);
-        if (call.over() == null && !value.has(Select.class)) {
-            wrap(
-                    call,
-                    value,
-                    exact -> "iif(" + edits.text(call) + " IS NULL, NULL, "
-                            + with(call, DecimalFunctions.name(name, true), exactOnce(value)) + ")");
+        if (call.over() == null && hasDigits(value) && !value.has(Select.class)) {
+            String inJava = with(call, DecimalFunctions.name(name, true), exactOnce(value));
+            wrap(call, value, exact -> "iif(" + edits.text(call) + " IS NULL, NULL, " + inJava + ")");
         }
     }
 
@@ -370,13 +367,10 @@ final class Calculations {
             // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers
             // exactly.
             count = with(call, "count", edits.text(value));
-            call(
-                    call,
-                    "of_parts",
-                    IntStream.range(0, DecimalFunctions.PARTS)
-                            .mapToObj(
-                                    part -> with(call, "sum", DecimalFunctions.PART + "(" + exact + ", " + part + ")"))
-                            .toArray(String[]::new));
+            String[] sums = IntStream.range(0, DecimalFunctions.PARTS)
+                    .mapToObj(part -> with(call, "sum", DecimalFunctions.PART + "(" + exact + ", " + part + ")"))
+                    .toArray(String[]::new);
+            call(call, "of_parts", sums);
         } else if (units != null) {
             count = "count(" + (value instanceof Expr.Name ? edits.text(value) : units.sql()) + ")";
             edits.replace(call, units.sum(exact, false, hasOneGroup()));

@@ -1,8 +1,11 @@
 package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.TimeType;
 import java.sql.Connection;
@@ -51,7 +54,7 @@ public final class Catalog {
     private final Set<String> openViews = new HashSet<>();
     private final Map<String, List<Column>> tables = BoundedMap.lru(MAX_TABLES);
     private final Map<String, TableKeys> keys = BoundedMap.lru(MAX_TABLES);
-    private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
+    private final Map<List<String>, String> expressions = BoundedMap.lru(MAX_TABLES);
 
     public Catalog(Connection connection, long version, TimeKinds kinds) throws SQLException {
         this.connection = connection;
@@ -103,9 +106,23 @@ public final class Catalog {
         return keys.computeIfAbsent(table, name -> read(() -> TableKeys.read(connection, name)));
     }
 
-    Generation generation(String table, String column) {
-        return generations.computeIfAbsent(
-                List.of(table, column), key -> read(() -> Generation.read(connection, table, column)));
+    /** Returns the expression of a generated column, with its parentheses. */
+    String expression(String table, String column) {
+        return expressions.computeIfAbsent(List.of(table, column), key -> readExpression(table, column));
+    }
+
+    private String readExpression(String table, String column) {
+        String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
+        for (String sql : read(() -> PlainSql.texts(connection, select, table))) {
+            List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
+            for (List<SqlToken> definition : Nesting.items(tokens, Nesting.find(tokens, 0, "("))) {
+                int open = Nesting.find(definition, 1, "AS") + 1;
+                if (open < definition.size() && SqlNames.same(definition.get(0).name(), column)) {
+                    return SqlToken.span(sql, definition.subList(open, Nesting.closing(definition, open) + 1));
+                }
+            }
+        }
+        return "(NULL)";
     }
 
     /** Returns whether values of this type may be both instants and local times, whose texts do not sort together. */

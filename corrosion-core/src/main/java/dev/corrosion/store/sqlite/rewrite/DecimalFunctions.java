@@ -70,39 +70,27 @@ public final class DecimalFunctions {
             division(
                     connection, "remainder", digits, (a, b) -> a.remainder(b).setScale(Math.max(a.scale(), b.scale())));
             binary(connection, "round", digits, (value, scale) -> Decimals.round(value, scale.longValue()));
-            binary(
-                    connection,
-                    "trunc",
-                    digits,
-                    (value, scale) -> Decimals.round(value, scale.longValue(), RoundingMode.DOWN));
-            create(connection, name("cast", digits), 3, new Scalar(digits, (call, value) -> call.type()
-                    .fit(value, () -> "the type of its CAST")));
-            create(connection, name("of_parts", digits), PARTS, new Scalar(digits, DecimalFunctions::ofParts));
-            create(connection, name(OF_UNITS, digits), 3, new Scalar(digits, DecimalFunctions::ofUnits));
+            binary(connection, "trunc", digits, (a, scale) -> Decimals.round(a, scale.longValue(), RoundingMode.DOWN));
+            scalar(connection, "cast", digits, 3, (call, value) -> call.type()
+                    .fit(value, () -> "the type of its CAST"));
+            scalar(connection, "of_parts", digits, PARTS, DecimalFunctions::ofParts);
+            scalar(connection, OF_UNITS, digits, 3, DecimalFunctions::ofUnits);
             create(connection, name("sum", digits), 1, new Total(digits, BigDecimal::add, false));
             create(connection, name("avg", digits), 1, new Total(digits, BigDecimal::add, true));
         }
         Extremes.install(connection);
         binary(connection, "least", true, BigDecimal::min);
         binary(connection, "greatest", true, BigDecimal::max);
-        create(connection, name("nullif", true), 2, new Scalar(true, (call, left) -> {
+        scalar(connection, "nullif", true, 2, (call, left) -> {
             BigDecimal right = required(call.value(1));
             return right != null && left.compareTo(right) == 0 ? null : left;
-        }));
+        });
         create(connection, REST, 3, new Rest());
         create(connection, name("min", true), 1, new Total(true, BigDecimal::min, false));
         create(connection, name("max", true), 1, new Total(true, BigDecimal::max, false));
-        create(connection, name("abs", true), 1, new Scalar(true, (call, value) -> value.abs()));
-        create(
-                connection,
-                name("floor", true),
-                1,
-                new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.FLOOR)));
-        create(
-                connection,
-                name("ceil", true),
-                1,
-                new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.CEILING)));
+        scalar(connection, "abs", true, 1, (call, value) -> value.abs());
+        scalar(connection, "floor", true, 1, (call, value) -> value.setScale(0, RoundingMode.FLOOR));
+        scalar(connection, "ceil", true, 1, (call, value) -> value.setScale(0, RoundingMode.CEILING));
         create(connection, PART, 2, new Scalar(false, (call, value) -> part(value, call.integer(1))));
         create(connection, TEXT, 2, new Conversion(false));
         create(connection, STORE, 4, new Conversion(true));
@@ -113,12 +101,17 @@ public final class DecimalFunctions {
         Function.create(connection, name, function, arguments, Function.FLAG_DETERMINISTIC);
     }
 
+    private static void scalar(Connection connection, String name, boolean digits, int arguments, Body body)
+            throws SQLException {
+        create(connection, name(name, digits), arguments, new Scalar(digits, body));
+    }
+
     private static void binary(Connection connection, String name, boolean digits, BinaryOperator<BigDecimal> operator)
             throws SQLException {
-        create(connection, name(name, digits), 2, new Scalar(digits, (call, left) -> {
+        scalar(connection, name, digits, 2, (call, left) -> {
             BigDecimal right = required(call.value(1));
             return right == null ? null : operator.apply(left, right);
-        }));
+        });
     }
 
     private static void division(
@@ -131,10 +124,10 @@ public final class DecimalFunctions {
             }
             return operator.apply(left, right);
         });
-        create(connection, name(name + OR_NULL, digits), 2, new Scalar(digits, (call, left) -> {
+        scalar(connection, name + OR_NULL, digits, 2, (call, left) -> {
             BigDecimal right = required(call.value(1));
             return right == null || right.signum() == 0 ? null : operator.apply(left, right);
-        }));
+        });
     }
 
     private static BigDecimal part(BigDecimal value, int part) {
@@ -144,11 +137,7 @@ public final class DecimalFunctions {
         if (part == 0 && !(Decimals.nearest(units) instanceof Long)) {
             throw Decimals.refusal(value.toPlainString() + " is too large for a window; write CAST(x AS REAL)");
         }
-        return part == 0
-                ? units
-                : BigDecimal.valueOf(units.unscaledValue()
-                        .remainder(BigInteger.TEN.pow(PART_DIGITS))
-                        .longValue());
+        return part == 0 ? units : new BigDecimal(units.unscaledValue().remainder(BigInteger.TEN.pow(PART_DIGITS)));
     }
 
     private static BigDecimal ofParts(Scalar call, BigDecimal whole) throws SQLException {

@@ -92,14 +92,8 @@ record Estimate(
      * @param scale to which its exact value is rounded; negative if it is not
      */
     Estimate storedIn(String column, int scale, boolean hasIndex) {
-        return new Estimate(
-                column,
-                size + 1,
-                absolute + (scale < 0 ? 0 : Math.pow(10, -scale)),
-                relative,
-                false,
-                sorts,
-                hasIndex || indexed);
+        double rounding = scale < 0 ? 0 : Math.pow(10, -scale);
+        return new Estimate(column, size + 1, absolute + rounding, relative, false, sorts, hasIndex || indexed);
     }
 
     private static boolean isNumberColumn(TypedSql sql, Expr value) {
@@ -158,14 +152,9 @@ record Estimate(
             }
         }
         ValueType type = tree.type(operation);
-        return new Estimate(
-                "(" + sql + " " + operation.operator().sql() + " " + right.sql + ")",
-                bound,
-                error,
-                share,
-                real || right.real,
-                error == 0 || (type.hasScale() && 4 * error < Math.pow(10, -type.scale())),
-                indexed || right.indexed);
+        String text = "(" + sql + " " + operation.operator().sql() + " " + right.sql + ")";
+        boolean keepsOrder = error == 0 || (type.hasScale() && 4 * error < Math.pow(10, -type.scale()));
+        return new Estimate(text, bound, error, share, real || right.real, keepsOrder, indexed || right.indexed);
     }
 
     private static double times(double one, double other) {

@@ -82,6 +82,7 @@ final class GeneratedColumns {
         if (columns.stream().noneMatch(one -> one.column().isGenerated())) {
             return;
         }
+        List<String> names = columns.stream().map(one -> one.column().name()).toList();
         StringJoiner list = new StringJoiner(", ");
         boolean changed = false;
         for (Reference one : columns) {
@@ -89,14 +90,10 @@ final class GeneratedColumns {
             String name = one.column().name();
             changed |= inlined != null;
             if (inlined != null) {
-                list.add(inlined.number() + " AS "
-                        + SqlNames.quote(
-                                Objects.requireNonNull(one.column().declared()).name()));
-            } else if (star.table() == null
-                    && columns.stream()
-                                    .filter(other -> other.column().name().equals(name))
-                                    .count()
-                            == 1) {
+                String declared =
+                        Objects.requireNonNull(one.column().declared()).name();
+                list.add(inlined.number() + " AS " + SqlNames.quote(declared));
+            } else if (star.table() == null && names.indexOf(name) == names.lastIndexOf(name)) {
                 list.add(SqlNames.quote(name)); // a column of USING may come from either table
             } else {
                 list.add(Objects.requireNonNull(one.source()).qualified(name));
@@ -116,8 +113,7 @@ final class GeneratedColumns {
             return null;
         }
         Column column = name.column();
-        Generation generation = sql.catalog.generation(source.table(), column.name());
-        String expression = generation.expression();
+        String expression = sql.catalog.expression(source.table(), column.name());
         // An outer join, or an aggregate of nothing, gives a row whose columns are all NULL, whatever the expression
         // makes of that.
         String guarded = source.columns().stream()
@@ -136,13 +132,14 @@ final class GeneratedColumns {
             return null;
         }
         Estimate estimate = column.type().kind() == ValueType.Kind.OTHER ? null : passes.indexes.estimate(computed);
+        boolean isIndexed = sql.catalog.keys(source.table()).isIndexed(column.name());
         return new Inlined(
                 passes.edits.text(value),
                 column.type().isDecimal() ? passes.calculations.exact(value) : null,
                 estimate == null
                         ? null
                         : estimate.storedIn(
-                                source.qualified(column.name()), column.type().scale(), generation.indexed()));
+                                source.qualified(column.name()), column.type().scale(), isIndexed));
     }
 
     private static String converted(String expression, String type) {

@@ -5,6 +5,7 @@ import dev.corrosion.sql.syntax.Expr.Literal.Kind;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
 import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.sql.syntax.UnknownSyntaxException;
 import dev.corrosion.sql.syntax.View;
 import dev.corrosion.sql.syntax.Write;
@@ -102,11 +103,10 @@ final class Passes {
 
     Rewrite.Rewritten rewritten() {
         ParsedSql parsed = sql.parsed;
+        Span root = sql.root().span();
         return new Rewrite.Rewritten(
                 edits.hasChanges() && !(parsed.tree() instanceof View)
-                        ? edits.text(
-                                parsed.isExplained() ? 0 : sql.root().span().start(),
-                                sql.root().span().end())
+                        ? edits.text(parsed.isExplained() ? 0 : root.start(), root.end())
                         : parsed.text(),
                 parsed.isExplained() ? ResultDecimals.NONE : ResultDecimals.of(sql.columns(sql.root()), digits),
                 names.unknown(),

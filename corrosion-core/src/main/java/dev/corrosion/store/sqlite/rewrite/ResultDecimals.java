@@ -12,41 +12,33 @@ import org.jspecify.annotations.Nullable;
 /** Which columns of a result are decimals, with their scales, and which are times. Columns count from 0. Immutable. */
 public final class ResultDecimals {
 
-    public static final ResultDecimals NONE = new ResultDecimals(0);
+    public static final ResultDecimals NONE = new ResultDecimals(new ValueType[0], new BitSet(0));
 
-    private final int[] scales;
-    private final @Nullable TimeType[] times;
-    private final BitSet decimals = new BitSet();
-
-    /** Columns in which SQLite returns a decimal as a text. */
-    private final BitSet digits = new BitSet();
+    private final ValueType[] types;
+    private final BitSet decimals = new BitSet(0);
+    private final BitSet digits;
 
     /** Shared by the rows, so that they take no more memory. */
-    private final BiFunction<Row, Integer, @Nullable BigDecimal> ofNumbers = this::ofNumber;
-
-    private ResultDecimals(int columns) {
-        scales = new int[columns];
-        times = new TimeType[columns];
-    }
+    private final BiFunction<Row, Integer, @Nullable BigDecimal> ofNumbers = (row, i) -> decimal(i, row.get(i));
 
     /** @param digits the columns in which SQLite returns a decimal as a text */
+    private ResultDecimals(ValueType[] types, BitSet digits) {
+        this.types = types;
+        this.digits = digits;
+    }
+
     static ResultDecimals of(List<Column> columns, BitSet digits) {
-        ResultDecimals result = new ResultDecimals(columns.size());
-        result.digits.or(digits);
-        boolean isTyped = false;
+        ResultDecimals result = new ResultDecimals(new ValueType[columns.size()], digits);
         for (int i = 0; i < columns.size(); i++) {
-            ValueType type = columns.get(i).type();
-            result.scales[i] = type.scale();
-            result.times[i] = type.time();
-            result.decimals.set(i, type.isDecimal());
-            isTyped |= type.isDecimal() || type.time() != null;
+            result.types[i] = columns.get(i).type();
+            result.decimals.set(i, result.types[i].isDecimal());
         }
-        return isTyped ? result : NONE;
+        return result;
     }
 
     /** Returns the type of a column of times; otherwise null. SQLite knows it only for a column of a table. */
     public @Nullable TimeType time(int column) {
-        return column >= 0 && column < times.length ? times[column] : null;
+        return column >= 0 && column < types.length ? types[column].time() : null;
     }
 
     public boolean isEmpty() {
@@ -59,17 +51,13 @@ public final class ResultDecimals {
 
     /** Returns the scale of a decimal column, or {@link Decimals#ANY_SCALE}. */
     public int scale(int column) {
-        return scales[column];
+        return types[column].scale();
     }
 
     /** Returns the decimal for which SQLite has returned a value; null if it is none. */
     public @Nullable BigDecimal decimal(int column, @Nullable Object value) {
         BigDecimal decimal = has(column) && (value instanceof Number || digits.get(column)) ? Decimals.of(value) : null;
-        return decimal == null ? null : Decimals.withScale(decimal, scales[column]);
-    }
-
-    private @Nullable BigDecimal ofNumber(Row row, int column) {
-        return decimal(column, row.get(column));
+        return decimal == null ? null : Decimals.withScale(decimal, scale(column));
     }
 
     /** Returns a value that SQLite has returned, with a number in place of digits. */

@@ -56,7 +56,7 @@ final class TypedSql {
     TypedSql(ParsedSql parsed, Catalog catalog) {
         this.parsed = parsed;
         this.catalog = catalog;
-        this.types = new IdentityHashMap<>(parsed.tokens(parsed.tree()).size() / 2);
+        this.types = new IdentityHashMap<>(Math.min(parsed.text().length() / 8, 1024));
     }
 
     /** Returns the query or write itself. */
