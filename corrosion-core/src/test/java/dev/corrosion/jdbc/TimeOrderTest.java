@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,26 @@ class TimeOrderTest {
         }
         try (TestNode node = open(zoneName, "a")) {
             assertThat(query(node, SORTED)).isEqualTo("1234");
+        }
+    }
+
+    @Test
+    void eachColumnOfAWideTableHasItsOwnKinds() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        String columns =
+                IntStream.range(0, 33).mapToObj(i -> ", c" + i + " TIMESTAMP").collect(Collectors.joining());
+        try (TestNode node =
+                TestNode.withSchema(directory, "CREATE TABLE w (id INTEGER PRIMARY KEY" + columns + ");")) {
+            for (String column : List.of("c1", "c30", "c32")) {
+                String insert = "INSERT INTO w (id, " + column + ") VALUES (?, ?)";
+                String sorted = "SELECT id FROM w ORDER BY " + column;
+                node.corrosion.write(Statement.of("DELETE FROM w"), Statement.of(insert, 1, NOON));
+                assertThat(query(node, sorted)).isEqualTo("1");
+
+                node.corrosion.write(Statement.of(insert, 2, Timestamp.valueOf(NOON.plusMinutes(1))));
+
+                assertThat(query(node, sorted)).as(column).isEqualTo("12");
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -28,6 +29,9 @@ public final class TimeKinds {
     static final int LOCAL = 2;
 
     private static final String WRITTEN = "__corrosion_time_written";
+
+    /** A call of Java costs more than the rest of a trigger, so one reports this many columns, with two bits for each. */
+    private static final int COLUMNS_OF_CALL = 31;
 
     private record Scan(long schemaVersion, int kinds) {}
 
@@ -52,11 +56,14 @@ public final class TimeKinds {
                 new Function() {
                     @Override
                     protected void xFunc() throws SQLException {
-                        String column = value_text(0);
-                        int kind = value_int(1);
-                        if ((written.getOrDefault(column, 0) & kind) != kind) {
-                            written.merge(column, kind, (one, other) -> one | other);
-                            revision.incrementAndGet();
+                        long kinds = value_long(1);
+                        for (String column : value_text(0).split("\n", -1)) {
+                            int kind = (int) kinds & (INSTANTS | LOCAL);
+                            if ((written.getOrDefault(column, 0) & kind) != kind) {
+                                written.merge(column, kind, (one, other) -> one | other);
+                                revision.incrementAndGet();
+                            }
+                            kinds >>= 2;
                         }
                     }
                 },
@@ -78,9 +85,10 @@ public final class TimeKinds {
         Map<String, String> triggers = new HashMap<>();
         for (String event : columns.isEmpty() ? List.<String>of() : List.of("INSERT", "UPDATE", "DELETE")) {
             String name = WRITTEN + "_" + SqlNames.lower(event) + "_" + table;
-            String reports = columns.stream()
-                    .map(column -> report(event, table, column.name()))
-                    .collect(Collectors.joining(", "));
+            StringJoiner reports = new StringJoiner(", ");
+            for (int i = 0; i < columns.size(); i += COLUMNS_OF_CALL) {
+                reports.add(report(event, table, columns.subList(i, Math.min(columns.size(), i + COLUMNS_OF_CALL))));
+            }
             triggers.put(
                     name,
                     "CREATE TRIGGER " + SqlNames.quote(name) + " AFTER " + event
@@ -91,10 +99,17 @@ public final class TimeKinds {
     }
 
     /** An old value counts too, since its transaction may read the column without it, and then be rolled back. */
-    private static String report(String event, String table, String column) {
-        String before = event.equals("INSERT") ? "0" : kind("OLD." + SqlNames.quote(column));
-        String after = event.equals("DELETE") ? "0" : kind("NEW." + SqlNames.quote(column));
-        return WRITTEN + "(" + SqlNames.literal(key(table, column)) + ", " + before + " | " + after + ")";
+    private static String report(String event, String table, List<TableColumn> columns) {
+        StringJoiner keys = new StringJoiner("\n");
+        StringJoiner kinds = new StringJoiner(" | ");
+        for (int i = 0; i < columns.size(); i++) {
+            String column = SqlNames.quote(columns.get(i).name());
+            String before = event.equals("INSERT") ? "0" : kind("OLD." + column);
+            String after = event.equals("DELETE") ? "0" : kind("NEW." + column);
+            keys.add(key(table, columns.get(i).name()));
+            kinds.add("((" + before + " | " + after + ") << " + 2 * i + ")");
+        }
+        return WRITTEN + "(" + SqlNames.literal(keys.toString()) + ", " + kinds + ")";
     }
 
     /** Returns the kinds of a column. A snapshot, whose rows fire no triggers, changes the version of the schema. */
@@ -118,6 +133,6 @@ public final class TimeKinds {
     }
 
     private static String key(String table, String column) {
-        return SqlNames.lower(table + "." + column);
+        return SqlNames.lower(table + "." + column).replace('\n', ' ');
     }
 }
