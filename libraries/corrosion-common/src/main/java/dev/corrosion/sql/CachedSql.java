@@ -6,8 +6,8 @@ import dev.corrosion.memory.HeapFullException;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A SQL text with all that was derived from it alone, such as its tokens and its syntax tree. Recent texts are kept, since applications
@@ -31,7 +31,12 @@ public final class CachedSql {
     private static volatile WeakReference<CachedSql> lastLong = new WeakReference<>(null);
 
     private final String sql;
-    private final Map<Reader<?, ?>, Object> derived = new ConcurrentHashMap<>(4);
+
+    /** A list of a few values. One that is lost in a race is derived again. */
+    private volatile @Nullable Derived derived;
+
+    private record Derived(
+            Reader<?, ?> reader, Object value, @Nullable Derived next) {}
 
     private CachedSql(String sql) {
         this.sql = sql;
@@ -87,11 +92,13 @@ public final class CachedSql {
     /** Returns what a reader derives from this text. A failure is not kept. */
     @SuppressWarnings("unchecked") // each value comes from its key
     public <T, E extends Exception> T get(Reader<T, E> reader) throws E {
-        T value = (T) derived.get(reader);
-        if (value == null) {
-            value = reader.read(this);
-            derived.put(reader, value);
+        for (Derived known = derived; known != null; known = known.next) {
+            if (known.reader.equals(reader)) {
+                return (T) known.value;
+            }
         }
+        T value = reader.read(this);
+        derived = new Derived(reader, value, derived);
         return value;
     }
 }

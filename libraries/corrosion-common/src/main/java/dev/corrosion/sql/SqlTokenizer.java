@@ -77,7 +77,7 @@ public final class SqlTokenizer {
     }
 
     private static List<SqlToken> all(String sql, boolean strict) {
-        List<SqlToken> tokens = new ArrayList<>();
+        List<SqlToken> tokens = new ArrayList<>(Math.min(sql.length() / 2, 256));
         new SqlTokenizer(sql, strict, tokens::add).run();
         return tokens;
     }

@@ -52,11 +52,12 @@ final class Passes {
             }
             names.visit(node);
             generated.visit(node);
-            if (use != Use.ROW) {
+            boolean isOperation = use != Use.ROW && !(node instanceof Expr.Name);
+            if (isOperation) {
                 times.visit(node);
             }
             calculations.visit(node);
-            if (use != Use.ROW) {
+            if (isOperation) {
                 comparisons.visit(node);
                 indexes.visit(node);
                 CaseFilters.visit(sql, edits, node);

@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.CachedSql;
 import dev.corrosion.sql.SqlToken;
+import java.util.List;
 import java.util.Optional;
 
 /** Tells which statements differ only in values that are written into them, so that each of them need not be read anew. */
@@ -16,7 +17,9 @@ public final class Shapes {
     public static Optional<String> of(String sql) {
         StringBuilder shape = new StringBuilder();
         int copied = 0;
-        for (SqlToken token : CachedSql.of(sql).storedTokens()) {
+        List<SqlToken> tokens = CachedSql.of(sql).storedTokens();
+        for (int i = 0; i < tokens.size(); i++) {
+            SqlToken token = tokens.get(i);
             if (token.kind() == SqlToken.Kind.LITERAL) {
                 shape.append(sql, copied, sql.indexOf('\'', token.start())).append("''");
                 copied = token.end();

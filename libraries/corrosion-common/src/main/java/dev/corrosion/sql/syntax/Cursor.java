@@ -7,7 +7,7 @@ import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +31,26 @@ final class Cursor {
             + " PRIMARY REFERENCES RETURNING SELECT SET TABLE THEN TO TRANSACTION UNION UNIQUE UPDATE USING VALUES WHEN"
             + " WHERE");
 
+    /** The other keywords. The parsers find no word that is missing here. */
+    private static final Set<String> UNRESERVED =
+            words("ABORT ASC BY CAST CONFLICT CURRENT CURRENT_DATE CURRENT_TIME CURRENT_TIMESTAMP DESC DO END EXCLUDE"
+                    + " EXPLAIN FAIL FILTER FIRST FOLLOWING GLOB GROUPS IGNORE INDEXED LAST LIKE MATCH MATERIALIZED NO NULLS"
+                    + " OFFSET OTHERS OVER PARTITION PLAN PRECEDING QUERY RAISE RANGE RECURSIVE REGEXP REPLACE ROLLBACK ROW"
+                    + " ROWS TIES UNBOUNDED VIEW WINDOW WITH");
+
+    /** A hash table that ignores case, so that no word is copied to look it up. */
+    private static final @Nullable String[] KEYWORDS = new String[32 * 32];
+
+    static {
+        for (Set<String> some : List.of(JOIN_WORDS, RESERVED, UNRESERVED)) {
+            some.forEach(word -> KEYWORDS[place(word)] = word.intern());
+        }
+    }
+
     private final String sql;
     private final List<SqlToken> tokens;
 
-    /** For each token, a word in upper case or a symbol; otherwise empty. */
+    /** For each token, a keyword in upper case or a symbol; otherwise empty. */
     private final String[] words;
 
     private final ParameterNumbers numbers;
@@ -56,7 +72,7 @@ final class Cursor {
         for (int i = 0; i < words.length; i++) {
             SqlToken token = this.tokens.get(i);
             words[i] = switch (token.kind()) {
-                case WORD -> upper(token.text());
+                case WORD -> Objects.requireNonNullElse(KEYWORDS[place(token.text())], "");
                 case SYMBOL, SEMICOLON -> token.text();
                 default -> "";
             };
@@ -67,17 +83,16 @@ final class Cursor {
         return Set.of(all.split(" ", -1));
     }
 
-    /** Leaves out words that can be no keywords. Java would make one of {@code ın}. */
-    private static String upper(String word) {
-        for (int i = 0; i < word.length(); i++) {
-            if (word.charAt(i) < 'A' || word.charAt(i) > 'z') {
-                return word;
-            }
+    /** Returns where a keyword is in the table, or else an empty place. The two cases of a letter differ by 32. */
+    private static int place(String word) {
+        int place = (word.charAt(0) % 32) * 32 + word.charAt(word.length() - 1) % 32;
+        while (KEYWORDS[place] != null && !SqlNames.same(word, KEYWORDS[place])) {
+            place = (place + 1) % KEYWORDS.length;
         }
-        return word.toUpperCase(Locale.ROOT);
+        return place;
     }
 
-    /** Returns the word in upper case or the symbol that comes so many tokens after the next; otherwise an empty text. */
+    /** Returns the keyword in upper case or the symbol that comes so many tokens after the next; otherwise an empty text. */
     String word(int ahead) {
         return at + ahead < words.length ? words[at + ahead] : "";
     }
