@@ -19,7 +19,7 @@ public final class ResultDecimals {
     private final BitSet digits;
 
     /** Shared by the rows, so that they take no more memory. */
-    private final BiFunction<Row, Integer, @Nullable BigDecimal> ofNumbers = (row, i) -> decimal(i, row.get(i));
+    private final BiFunction<Row, Integer, @Nullable BigDecimal> ofNumbers = this::ofNumber;
 
     /** @param digits the columns in which SQLite returns a decimal as a text */
     private ResultDecimals(ValueType[] types, BitSet digits) {
@@ -58,6 +58,10 @@ public final class ResultDecimals {
     public @Nullable BigDecimal decimal(int column, @Nullable Object value) {
         BigDecimal decimal = has(column) && (value instanceof Number || digits.get(column)) ? Decimals.of(value) : null;
         return decimal == null ? null : Decimals.withScale(decimal, scale(column));
+    }
+
+    private @Nullable BigDecimal ofNumber(Row row, int column) {
+        return decimal(column, row.get(column));
     }
 
     /** Returns a value that SQLite has returned, with a number in place of digits. */
