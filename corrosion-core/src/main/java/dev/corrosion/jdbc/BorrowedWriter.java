@@ -5,9 +5,9 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.jdbc.WriterTurn.Place;
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.StatementChecks;
 import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -117,7 +117,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     void beginStatement(Connection driver, Statement statement, boolean writes) throws SQLException {
-        String sql = writes ? writer.ids().complete(driver, statement.sql()) : statement.sql();
+        String sql = writes ? UserSql.ids(driver).complete(statement.sql()) : statement.sql();
         writer.functions()
                 .beginStatement(
                         driver,
@@ -495,7 +495,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     @Override
     PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
         PreparedStatements.idle(driver, false).enlarge(KEPT_STATEMENTS);
-        return PlainSql.prepare(driver, writer.ids().complete(driver, sql.text()), sql.traced());
+        return super.createStatement(driver, sql);
     }
 
     @Override

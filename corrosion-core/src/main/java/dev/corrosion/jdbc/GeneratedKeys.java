@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.binding.InsertStatement;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -54,7 +55,7 @@ final class GeneratedKeys {
         if (wanted.isEmpty() || !sql.inserts()) {
             return sql.text();
         }
-        InsertStatement rows = InsertStatement.of(driver, sql.text());
+        InsertStatement rows = UserSql.ids(driver).insert(sql.text());
         if (rows == null || rows.hasReturning()) {
             return sql.text();
         }

@@ -1,7 +1,6 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.Caller;
-import dev.corrosion.sql.binding.GeneratedIds;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ final class SharedWriter {
     private final RunningTransaction running;
     private final PriorityChanges priority;
     private final Scheduler timer;
-    private final GeneratedIds ids = new GeneratedIds();
 
     /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
     private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
@@ -43,10 +41,6 @@ final class SharedWriter {
 
     RunningTransaction running() {
         return running;
-    }
-
-    GeneratedIds ids() {
-        return ids;
     }
 
     RepeatableFunctions functions() {

@@ -278,7 +278,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         Rewritten rewritten = UserSql.of(driver, complete, entry.values());
         returnsKeys = !complete.equals(written.text());
         decimals = rewritten.decimals();
-        return rewritten.sql();
+        return written.writes() ? UserSql.ids(driver).complete(rewritten.sql()) : rewritten.sql();
     }
 
     @Override

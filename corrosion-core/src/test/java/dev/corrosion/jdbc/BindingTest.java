@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.math.BigDecimal;
@@ -66,6 +67,23 @@ class BindingTest {
                 query.setObject(1, value);
                 assertThatThrownBy(query::executeQuery).isInstanceOf(SQLDataException.class);
             }
+        }
+    }
+
+    @Test
+    void anInsertGetsTheColumnsOfTheSchemaAfterAMigration(@TempDir Path directory) throws SQLException {
+        String schema = "CREATE TABLE a (id INTEGER PRIMARY KEY%1$s); CREATE TABLE b (id INTEGER PRIMARY KEY%1$s);";
+        String copy = "INSERT INTO a SELECT * FROM b";
+        try (TestNode other = TestNode.withSchema(directory, schema.formatted(""));
+                Connection connection = other.connect()) {
+            other.corrosion.write(Statement.of(copy));
+            TestNode.execute(connection, copy);
+
+            other.corrosion.migrate(List.of(new SchemaSource("schema", schema.formatted(", n INTEGER"))), false);
+
+            other.corrosion.write(Statement.of(copy), Statement.of("INSERT INTO b VALUES (1, 7)"));
+            TestNode.execute(connection, copy);
+            assertThat(TestNode.query(connection, "SELECT n FROM a")).containsExactly("7");
         }
     }
 

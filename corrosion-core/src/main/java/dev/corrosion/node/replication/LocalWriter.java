@@ -29,12 +29,12 @@ import dev.corrosion.query.rows.Cause;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.sql.UncheckedWrites;
-import dev.corrosion.sql.binding.GeneratedIds;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.store.sqlite.Statements.Executed;
+import dev.corrosion.store.sqlite.UserSql;
 import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -101,7 +101,6 @@ public final class LocalWriter implements RunningTransaction {
     private final WriteGuard guard;
     private final PriorityTables priority;
     private final Listener listener;
-    private final GeneratedIds ids = new GeneratedIds();
     private final RepeatableFunctions functions = new RepeatableFunctions();
     private final Runnable beforeWrite;
     private final AtomicInteger unfinished = new AtomicInteger();
@@ -388,7 +387,7 @@ public final class LocalWriter implements RunningTransaction {
             replica.recorder().skipTriggers();
             return new Executed(0, List.of());
         }
-        String sql = ids.complete(connection, statement.sql());
+        String sql = UserSql.ids(connection).complete(statement.sql());
         Statement complete = new Statement(sql, statement.parameters(), statement.named());
         ForeignKeys keys = replica.foreignKeys();
         try {

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.binding.GeneratedIds;
 import dev.corrosion.store.sqlite.SchemaDepths.Changed;
 import dev.corrosion.store.sqlite.rewrite.Assumptions.Variant;
 import dev.corrosion.store.sqlite.rewrite.Catalog;
@@ -42,6 +43,7 @@ public final class UserSql {
     private final Map<Key, Rewritten> unchanged = new HashMap<>();
 
     private @Nullable Catalog catalog;
+    private GeneratedIds ids;
     private int characters;
     private @Nullable Changed seen;
     private long version = -1;
@@ -49,6 +51,7 @@ public final class UserSql {
 
     UserSql(DriverConnection connection) {
         this.connection = connection;
+        this.ids = new GeneratedIds(connection);
     }
 
     /** Returns what is prepared for a statement with the usual values. Its result must be read through {@link Rewritten#decimals}. */
@@ -78,6 +81,15 @@ public final class UserSql {
         return usual.suits(values)
                 ? usual
                 : known.get(new Key(sql, use, reading(() -> usual.assumptions().checkedVariant(values))));
+    }
+
+    /** Returns what completes an INSERT for the present schema. */
+    public static GeneratedIds ids(Connection connection) throws SQLException {
+        if (!(connection instanceof DriverConnection own)) {
+            return new GeneratedIds(connection);
+        }
+        own.userSql().followChanges();
+        return own.userSql().ids;
     }
 
     /** Returns whether statements get another value for a generated column than the one that SQLite has. */
@@ -110,13 +122,17 @@ public final class UserSql {
     }
 
     /** SQLite is asked for the version of the schema only until this connection sees the last change. */
-    private Rewritten get(Key key) throws SQLException {
+    private void followChanges() throws SQLException {
         Changed last = connection.lastChange();
         if (!last.equals(seen)
                 || version < last.version()
                 || timeKinds != connection.timeKinds().revision()) {
             follow(last);
         }
+    }
+
+    private Rewritten get(Key key) throws SQLException {
+        followChanges();
         Rewritten known = texts.get(key);
         return known == null ? unknown(key) : known;
     }
@@ -149,6 +165,7 @@ public final class UserSql {
             timeKinds = kinds;
             forgetTexts();
             catalog = new Catalog(connection, now, connection.timeKinds());
+            ids = new GeneratedIds(connection);
             version = now;
             seen = last;
         }

@@ -202,12 +202,11 @@ final class InLists {
     }
 
     private List<@Nullable Object> components(@Nullable Object element, int width) {
-        if (width == 1 && !(element instanceof Object[])) {
-            return Collections.singletonList(element);
-        }
-        List<@Nullable Object> components = new ArrayList<>(ParameterValues.tuple(element, width));
-        components.replaceAll(conversion::plain);
-        return components;
+        return width == 1 && !(element instanceof Object[])
+                ? Collections.singletonList(element)
+                : ParameterValues.tuple(element, width).stream()
+                        .<@Nullable Object>map(conversion::plain)
+                        .toList();
     }
 
     private void addRows(

@@ -45,7 +45,7 @@ public final class InsertStatement {
     private final Write.Insert insert;
     private final List<Column> columns;
 
-    private record Column(String name, boolean key, boolean integer, boolean generated) {}
+    record Column(String name, boolean key, boolean integer, boolean generated) {}
 
     private InsertStatement(ParsedSql sql, Write.Insert insert, List<Column> columns) {
         this.sql = sql;
@@ -53,13 +53,7 @@ public final class InsertStatement {
         this.columns = columns;
     }
 
-    /**
-     * Reads an INSERT or REPLACE statement.
-     *
-     * @return null if it is another statement, its syntax is wrong, or the table does not exist
-     * @throws SQLException also if the statement is nested too deeply to be given the ids that its table may need
-     */
-    public static @Nullable InsertStatement of(Connection connection, String text) throws SQLException {
+    static @Nullable InsertStatement of(GeneratedIds tables, String text) throws SQLException {
         List<SqlToken> tokens = CachedSql.of(text).tokens();
         int into = Nesting.find(tokens, 0, "INTO");
         if (into == tokens.size()) {
@@ -68,14 +62,14 @@ public final class InsertStatement {
         try {
             ParsedSql sql = ParsedSql.of(text);
             if (sql.tree() instanceof Write.Insert insert && insert.target().rows() instanceof From.Table table) {
-                List<Column> columns = columns(connection, table.name());
+                List<Column> columns = tables.columns(table.name());
                 return columns.isEmpty() ? null : new InsertStatement(sql, insert, columns);
             }
         } catch (UnknownSyntaxException e) {
             int table = into + (SqlToken.isAt(tokens, into + 2, ".") ? 3 : 1);
             if (e.isTooDeep()
                     && table < tokens.size()
-                    && idColumn(columns(connection, tokens.get(table).name())) != null) {
+                    && idColumn(tables.columns(tokens.get(table).name())) != null) {
                 throw new SQLException(
                         "the rows of this statement cannot get ids, since " + e.getMessage()
                                 + "; move some of its parts into WITH",
@@ -105,7 +99,7 @@ public final class InsertStatement {
         return PlainSql.number(connection, "SELECT " + condition) != 0;
     }
 
-    private static List<Column> columns(Connection connection, String table) throws SQLException {
+    static List<Column> columns(Connection connection, String table) throws SQLException {
         List<TableColumn> declared = TableColumn.read(connection, table);
         String isTable = "SELECT 1 FROM pragma_table_list(?) WHERE schema = 'main' AND type = 'table'";
         // Only a table has a key, and the query takes longer with many tables.
