@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +28,7 @@ final class EarlierBinding {
     private static final Pattern MARK = Pattern.compile("'corrosion:|DECIMAL_REAL");
 
     /** The releases after it differ in where they write these. */
-    private static final Pattern ADDITION = Pattern.compile("'corrosion:|CAST\\(|IN \\(");
+    private static final Pattern ADDITION = Pattern.compile("'corrosion:\\w+|CAST\\(|IN \\(");
 
     private static final Pattern DECIMAL = Pattern.compile("CAST\\(\\?\\d+ AS ");
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(E[+-]?\\d{1,9})?");
@@ -42,12 +43,14 @@ final class EarlierBinding {
 
     /** Returns whether a stored query is this query, as an earlier release has bound it. */
     static boolean isSame(Evaluation stored, Evaluation query) {
-        long before = ADDITION.matcher(stored.sql()).results().count();
-        long now = ADDITION.matcher(query.sql()).results().count();
-        if (before == now && MARK.matcher(stored.sql()).find()) {
-            return false;
+        if (additions(stored).equals(additions(query))) {
+            return !MARK.matcher(stored.sql()).find() && isExpanded(stored, query);
         }
-        return before > now ? isExpanded(query, stored) : isExpanded(stored, query);
+        return isExpanded(stored, query) || isExpanded(query, stored);
+    }
+
+    private static List<String> additions(Evaluation query) {
+        return ADDITION.matcher(query.sql()).results().map(MatchResult::group).toList();
     }
 
     /** Returns whether a query has all that another has, and only adds forms and comparisons for its decimals and times. */

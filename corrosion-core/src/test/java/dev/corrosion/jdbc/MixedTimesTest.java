@@ -61,6 +61,7 @@ class MixedTimesTest {
                 CREATE INDEX by_due ON t (due);
                 CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
                 CREATE TABLE d (day DATE PRIMARY KEY, n INTEGER, made DATE DEFAULT CURRENT_TIMESTAMP);
+                CREATE TABLE x (id INTEGER PRIMARY KEY, at TEXT, ended TEXT);
                 CREATE VIEW v AS SELECT * FROM t;
                 """);
     }
@@ -73,7 +74,7 @@ class MixedTimesTest {
     @BeforeEach
     void empty() throws SQLException {
         connection = node.connect();
-        for (String table : List.of("t", "k", "d")) {
+        for (String table : List.of("t", "k", "d", "x")) {
             run("DELETE FROM " + table);
         }
     }
@@ -127,6 +128,27 @@ class MixedTimesTest {
 
         assertThat(run(query, value)).containsExactly("1");
         assertThat(node.corrosion.live(Statement.of(query, value)).blockFirst()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "at = CASE WHEN ?1 IS NULL THEN at ELSE ?1 END",
+                "at <= iif(?1 IS NULL, at, ?1) AND at >= iif(?1 IS NULL, at, ?1)",
+                "coalesce(ended, ?) = at",
+                "at = CAST(? AS TIMESTAMP)"
+            })
+    void findsEachFormInATextColumnThroughAChoiceOrACast(String condition) throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        Instant time = Instant.parse("2026-02-28T15:00:00Z");
+        run("INSERT INTO x (id, at) VALUES (1, ?), (2, ?), (3, ?)", time, time.toString(), time.plusSeconds(1));
+        String query = "SELECT id FROM x WHERE " + condition;
+
+        for (Object value : List.of(time, MIDNIGHT)) {
+            assertThat(run(query, value)).containsExactly("1", "2");
+            assertThat(node.corrosion.live(Statement.of(query, value)).blockFirst())
+                    .hasSize(2);
+        }
     }
 
     /** Stores texts as they are, as an import does, and as earlier releases did. */

@@ -154,6 +154,7 @@ class DurableSubscriptionTest {
         String sortable = "2026-03-01T12:00:00.000000000Z";
         String range = TimeSql.compare("title", ">", time, form -> "?1");
         String choice = TimeSql.compare("'2026-03-02'", "<", time, form -> "coalesce(title, ?1)");
+        String open = TimeSql.compare("?1", "<=", time, form -> "coalesce(title, ?1)");
         return Stream.of(
                 Arguments.of(
                         Statement.of(
@@ -178,6 +179,12 @@ class DurableSubscriptionTest {
                 Arguments.of(
                         Statement.of(select + "(" + choice + ")", sortable),
                         Statement.of(select + "coalesce(title, ?) > '2026-03-02'", time)),
+                Arguments.of(
+                        Statement.of(select + "(" + open + ")", sortable),
+                        Statement.of(select + "?1 <= coalesce(title, ?1)", time)),
+                Arguments.of(
+                        Statement.of(select + "(title IN (nullif(title, ?1), nullif(title, ?2)))", sortable, noon),
+                        Statement.of(select + "title = nullif(title, ?)", time)),
                 Arguments.of(
                         Statement.of(select + "(" + range + ") AND ?2 COLLATE NOCASE > id", sortable, 2.5),
                         Statement.of(select + "title > ? AND ? COLLATE NOCASE > id", time, new BigDecimal("2.5"))),

@@ -232,9 +232,9 @@ final class Binding {
         }
         if (value != null && TimeForms.isTime(value)) {
             rewritten = true;
-            // The text of a subscription is its identity, so it gets a mark only for a time that also finds local
-            // times.
-            boolean isMarked = binaryUuids || (value instanceof Stamp && place.isCompared());
+            // A mark keeps changes from being routed by an equality, so a subscription gets one only where it must.
+            boolean needsNode = value instanceof Stamp || place.is(Trait.OPTIONAL);
+            boolean isMarked = binaryUuids || (needsNode && place.isCompared());
             return form == Form.USUAL && isMarked
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));
@@ -293,9 +293,9 @@ final class Binding {
             Object value = given(parameter);
             Place place = uses.place(parameter);
             boolean isCertain = !place.is(Trait.CALCULATED) && !place.is(Trait.OPTIONAL);
-            // A choice between a time and a column has the type of the column, which only the node knows.
+            // Only the node knows the type of a column in a choice, and a cast would give all forms the same text.
             boolean arrives = TimeForms.isTime(value)
-                    ? isCertain || !operand.has(Expr.Name.class)
+                    ? isCertain || !(operand.has(Expr.Name.class) || operand.has(Expr.Cast.class))
                     : !place.is(Trait.CALCULATED) || value instanceof BigDecimal || ParameterValues.isSimple(value);
             if (arrives && (found == null || second(value) != null || TimeForms.isTime(value))) {
                 found = value;
