@@ -444,7 +444,7 @@ final class TimeComparisons {
 
     /** Adds the range of an index to an exact comparison. */
     private String within(Expr other, Operator operator, Expr side, String instant, String local, String exact) {
-        if (!isRanged(other)) {
+        if (!isRanged(other) || areOfOneRow(other, side)) { // no index has a bound that changes with the row
             return exact;
         }
         // A user who formats a time as an instant has no offsets beside it. The local time is within their reach too.
