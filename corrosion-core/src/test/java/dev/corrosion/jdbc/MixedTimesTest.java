@@ -112,6 +112,8 @@ class MixedTimesTest {
                 Arguments.of("CASE WHEN id = 1 THEN paid END = ?", DAY),
                 Arguments.of("paid IN (?, '2026-03-01')", MIDNIGHT.plusDays(1)),
                 Arguments.of("paid IN (?)", DAY),
+                Arguments.of("CAST(paid AS DATE) IS ?", MIDNIGHT),
+                Arguments.of("min(at, ?) < at", MIDNIGHT.minusHours(1)),
                 Arguments.of("(at NOT IN (?, (SELECT at FROM k))) IS NULL", other));
     }
 

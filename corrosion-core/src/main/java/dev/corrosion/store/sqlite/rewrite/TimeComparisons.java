@@ -258,7 +258,10 @@ final class TimeComparisons {
         TimeType type = times.of(left).isEmpty() ? times.ofColumn(left) : times.ofColumnOrCast(left);
         if (!times.of(right).isEmpty()
                 && (rank(right) > 0 || sql.type(left).time() != null || sql.column(left) != null)) {
-            return withTime(left, operator, right);
+            String exact = withTime(left, operator, right);
+            return exact == null || times.only(right) != null || !areOfOneRow(left, right)
+                    ? exact
+                    : unlessAlike(times.value(left), operator, times.value(right), exact);
         } else if (times.isDate(right)) {
             return withDate(left, operator, right);
         } else if (type == null) {
@@ -281,6 +284,14 @@ final class TimeComparisons {
         return isOfJson(right)
                 ? withJson(left, operator, right)
                 : sql.type(right).time() == null ? null : ofColumns(left, operator, right);
+    }
+
+    /** Spares most rows the calls of Java, which SQLite makes only once for a constant. */
+    private static String unlessAlike(String one, Operator operator, String other, String exact) {
+        String isLocal = " GLOB '????-??-??T??:??:??.???[0-9]????[0-9]'";
+        return "CASE WHEN " + TimeSql.isSortableInstant(one) + " AND " + TimeSql.isSortableInstant(other) + " OR " + one
+                + isLocal + " AND " + other + isLocal + " THEN " + one + " " + operator.sql() + " " + other + " ELSE "
+                + exact + " END";
     }
 
     /** Beside a column of dates with times, a date is its midnight in the zone of this process. */

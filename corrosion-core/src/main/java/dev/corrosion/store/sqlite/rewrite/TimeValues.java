@@ -350,7 +350,12 @@ final class TimeValues {
     }
 
     private void extreme(Expr.Call call) {
-        if (sql.isMixed(sql.type(call))) {
+        // A parameter may be of the other kind.
+        boolean mayBeMixed = sql.type(call).time() == TimeType.TIMESTAMP
+                && TimeKinds.differ()
+                && call.arguments().stream()
+                        .anyMatch(argument -> sql.type(argument).time() == null && argument.has(Expr.Parameter.class));
+        if (mayBeMixed || sql.isMixed(sql.type(call))) {
             call.arguments()
                     .forEach(argument ->
                             edits.replace(argument, TimeRoutines.RANKED + "(" + edits.text(argument) + ")"));

@@ -18,6 +18,7 @@ import dev.corrosion.values.internal.TimeForms.Stamp;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -233,7 +234,7 @@ final class Binding {
         if (value != null && TimeForms.isTime(value)) {
             rewritten = true;
             // A mark keeps changes from being routed by an equality, so a subscription gets one only where it must.
-            boolean needsNode = value instanceof Stamp || place.is(Trait.OPTIONAL);
+            boolean needsNode = value instanceof Stamp || value instanceof LocalDateTime || place.is(Trait.OPTIONAL);
             boolean isMarked = binaryUuids || (needsNode && place.isCompared());
             return form == Form.USUAL && isMarked
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
