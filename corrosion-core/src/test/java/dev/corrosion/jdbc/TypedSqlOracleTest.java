@@ -162,11 +162,14 @@ class TypedSqlOracleTest {
         Answers ask(Phrase statement) {
             String sql = statement.sql();
             Answers answers = new Answers(sql, postgres.answer(sql), node.answer(sql));
-            // A live query has another binding and another plan, and refuses the present.
-            boolean isLive = sql.startsWith("SELECT a.id FROM") && !sql.contains("CURRENT_");
-            return isLive && answers.verdict().equals("same")
-                    ? new Answers("/* live */ " + sql, answers.expected, node.live(corrosion, sql))
-                    : answers;
+            if (!sql.startsWith("SELECT a.id FROM") || !answers.verdict().equals("same")) {
+                return answers;
+            }
+            // A live query has another binding and another plan. It refuses the present, also in a view.
+            String live = node.live(corrosion, sql);
+            return live.matches("(?is).*current_\\w+ returns a different value.*")
+                    ? answers
+                    : new Answers("/* live */ " + sql, answers.expected, live);
         }
 
         Answers reduced(Phrase statement, TypedGrammar grammar) {

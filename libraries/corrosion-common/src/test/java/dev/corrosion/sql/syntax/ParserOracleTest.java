@@ -105,8 +105,8 @@ class ParserOracleTest {
                 ResultSet step = explain.executeQuery()) {
             while (step.next()) {
                 String opcode = step.getString("opcode");
-                // These have names, or the address of an object.
-                boolean skipsText = opcode.equals("Explain") || opcode.startsWith("V") || opcode.equals("Init");
+                // These have names, the address of an object, or a note that depends on whether SELECT has an ALL.
+                boolean skipsText = opcode.matches("Explain|V.*|Init|BeginSubrtn");
                 program.add(opcode + " " + step.getInt("p1") + " " + step.getInt("p2") + " " + step.getInt("p3") + " "
                         + (skipsText ? "" : step.getString("p4")) + " " + step.getInt("p5"));
             }
