@@ -19,6 +19,7 @@ import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -112,6 +113,9 @@ class MixedTimesTest {
                 Arguments.of("CASE WHEN id = 1 THEN paid END = ?", DAY),
                 Arguments.of("paid IN (?, '2026-03-01')", MIDNIGHT.plusDays(1)),
                 Arguments.of("paid IN (?)", DAY),
+                Arguments.of(
+                        "(id, CAST(paid AS TIME)) IN ((2, iif(id > 1, ?, CAST(paid AS TIME))), (1, '00:00'))",
+                        LocalTime.MIDNIGHT),
                 Arguments.of("CAST(paid AS DATE) IS ?", MIDNIGHT),
                 Arguments.of("min(at, ?) < at", MIDNIGHT.minusHours(1)),
                 Arguments.of("(at NOT IN (?, (SELECT at FROM k))) IS NULL", other));

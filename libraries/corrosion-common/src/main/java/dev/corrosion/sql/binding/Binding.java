@@ -235,7 +235,7 @@ final class Binding {
             rewritten = true;
             // A mark keeps changes from being routed by an equality, so a subscription gets one only where it must.
             boolean needsNode = value instanceof Stamp || value instanceof LocalDateTime || place.is(Trait.OPTIONAL);
-            boolean isMarked = binaryUuids || (needsNode && place.isCompared());
+            boolean isMarked = binaryUuids || (needsNode && (place.isCompared() || place.use() == Use.LISTED));
             return form == Form.USUAL && isMarked
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));

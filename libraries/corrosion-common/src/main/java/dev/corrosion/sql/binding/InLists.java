@@ -165,9 +165,10 @@ final class InLists {
                     .map(row -> "(" + String.join(",", row) + ")")
                     .toList();
         }
-        return bothForms && binding.second(binding.value(item)) != null
+        Object value = binding.value(item);
+        return bothForms && binding.second(value) != null
                 ? List.of(binding.copy(item, Form.FIRST), binding.copy(item, Form.SECOND))
-                : List.of(binding.copy(item, Form.FIRST));
+                : List.of(binding.copy(item, value == null ? Form.USUAL : Form.FIRST));
     }
 
     /** Returns an operand in each form of its time. */
