@@ -62,7 +62,7 @@ class MixedTimesTest {
                 CREATE INDEX by_due ON t (due);
                 CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
                 CREATE TABLE d (day DATE PRIMARY KEY, n INTEGER, made DATE DEFAULT CURRENT_TIMESTAMP);
-                CREATE TABLE x (id INTEGER PRIMARY KEY, at TEXT, ended TEXT);
+                CREATE TABLE x (id INTEGER PRIMARY KEY, at TEXT, ended TEXT, opens TIME);
                 CREATE VIEW v AS SELECT * FROM t;
                 """);
     }
@@ -113,9 +113,6 @@ class MixedTimesTest {
                 Arguments.of("CASE WHEN id = 1 THEN paid END = ?", DAY),
                 Arguments.of("paid IN (?, '2026-03-01')", MIDNIGHT.plusDays(1)),
                 Arguments.of("paid IN (?)", DAY),
-                Arguments.of(
-                        "(id, CAST(paid AS TIME)) IN ((2, iif(id > 1, ?, CAST(paid AS TIME))), (1, '00:00'))",
-                        LocalTime.MIDNIGHT),
                 Arguments.of("CAST(paid AS DATE) IS ?", MIDNIGHT),
                 Arguments.of("min(at, ?) < at", MIDNIGHT.minusHours(1)),
                 Arguments.of("(at NOT IN (?, (SELECT at FROM k))) IS NULL", other));
@@ -155,6 +152,18 @@ class MixedTimesTest {
             assertThat(node.corrosion.live(Statement.of(query, value)).blockFirst())
                     .hasSize(2);
         }
+    }
+
+    @Test
+    void convertsATextBesideAChoiceWithTheSameTimeInAList() throws SQLException {
+        run("INSERT INTO x (id, opens) VALUES (2, ?)", LocalTime.NOON);
+        Statement query = Statement.of(
+                "SELECT id FROM x WHERE (id, opens) IN ((1, iif(id > 1, ?, opens)), (2, ?))",
+                LocalTime.NOON,
+                "12:00:00");
+
+        assertThat(node.corrosion.query(query)).hasSize(1);
+        assertThat(node.corrosion.live(query).blockFirst()).hasSize(1);
     }
 
     /** Stores texts as they are, as an import does, and as earlier releases did. */
