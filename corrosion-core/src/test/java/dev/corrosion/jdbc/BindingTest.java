@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.UserSql;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -84,6 +88,23 @@ class BindingTest {
             other.corrosion.write(Statement.of(copy), Statement.of("INSERT INTO b VALUES (1, 7)"));
             TestNode.execute(connection, copy);
             assertThat(TestNode.query(connection, "SELECT n FROM a")).containsExactly("7");
+        }
+    }
+
+    @Test
+    void aLongTextIsRewrittenOnceForEachSchema() throws SQLException {
+        String query = "SELECT price / 4 FROM p WHERE '" + "x".repeat(200_000) + "' > ''";
+        try (Connection connection = ConnectionFactory.openInMemory()) {
+            PlainSql.update(connection, "CREATE TABLE p (price NUMERIC)");
+            Rewritten exact = UserSql.of(connection, query);
+            assertThat(UserSql.of(connection, query)).isSameAs(exact);
+
+            PlainSql.update(connection, "DROP TABLE p");
+            PlainSql.update(connection, "CREATE TABLE p (price INTEGER)");
+
+            assertThat(UserSql.of(connection, query).sql().length())
+                    .isEqualTo(query.length())
+                    .isLessThan(exact.sql().length());
         }
     }
 

@@ -166,6 +166,38 @@ class MixedTimesTest {
         assertThat(node.corrosion.live(query).blockFirst()).hasSize(1);
     }
 
+    @Test
+    void findsEachFormWithManyRangesAsWithOne() throws SQLException {
+        Instant time = Instant.parse("2026-03-01T08:30:00Z");
+        List<Object> forms = List.of(
+                time,
+                "2026-03-01T08:30Z",
+                "2026-03-01T08:30:00.5Z",
+                "2026-03-01 08:30:00",
+                "2026-03-02T02:30+18:00",
+                "2026-03-01T09:30+01:00[Europe/Paris]",
+                "2026-03-01T08:30",
+                "2026-03-01",
+                "2026-03-01T08:31:00Z",
+                "+10000-01-01T00:00:00Z",
+                time.toEpochMilli(),
+                "soon");
+        for (int i = 0; i < forms.size(); i++) {
+            runAsOld("INSERT INTO t (id, at) VALUES (?, ?)", i, forms.get(i));
+        }
+        String range = "(at >= ?1 AND at < ?2)";
+        String many = "SELECT id FROM t WHERE " + (range + " OR ").repeat(60) + "0 ORDER BY id";
+
+        for (Object[] bounds : List.of(
+                new Object[] {time, time.plusSeconds(1)},
+                new Object[] {time.atOffset(ZoneOffset.UTC), time.plusSeconds(1).atOffset(ZoneOffset.UTC)},
+                new Object[] {"2026-03-01T08:30:00Z", "2026-03-01T08:30:01Z"})) {
+            assertThat(run(many, bounds))
+                    .hasSizeGreaterThan(3)
+                    .isEqualTo(run("SELECT id FROM t WHERE " + range + " ORDER BY id", bounds));
+        }
+    }
+
     /** Stores texts as they are, as an import does, and as earlier releases did. */
     private List<String> runAsOld(String sql, Object... values) throws SQLException {
         return run(

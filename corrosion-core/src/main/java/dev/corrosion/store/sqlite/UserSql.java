@@ -12,6 +12,7 @@ import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Use;
 import dev.corrosion.store.sqlite.rewrite.Shapes;
+import java.lang.ref.SoftReference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -34,6 +35,9 @@ public final class UserSql {
     /** Bounds the memory of the kept texts. */
     private static final int MAX_CHARACTERS = 256 << 10;
 
+    /** Of the texts that are too long for that, the last one is kept while the heap has room, up to this length. */
+    private static final int MAX_LONG_CHARACTERS = 2 << 20;
+
     private record Key(String sql, Use use, Variant variant) {}
 
     private final DriverConnection connection;
@@ -42,6 +46,7 @@ public final class UserSql {
     /** One of the statements that need no rewriting for each of their {@link Shapes}. */
     private final Map<Key, Rewritten> unchanged = new HashMap<>();
 
+    private SoftReference<Map<Key, Rewritten>> lastLong = new SoftReference<>(Map.of());
     private @Nullable Catalog catalog;
     private GeneratedIds ids;
     private int characters;
@@ -138,6 +143,11 @@ public final class UserSql {
     }
 
     private Rewritten unknown(Key key) throws SQLException {
+        Map<Key, Rewritten> last = lastLong.get();
+        Rewritten again = last == null ? null : last.get(key);
+        if (again != null) {
+            return again;
+        }
         String sql = key.sql();
         Key shape = reading(() -> Shapes.of(sql))
                 .map(text -> new Key(text, key.use(), key.variant()))
@@ -147,11 +157,14 @@ public final class UserSql {
             return new Rewritten(sql, alike.decimals(), List.of(), true, alike.assumptions(), null);
         }
         Rewritten rewritten = rewrite(key);
-        if (makeRoom(sql.length() + rewritten.sql().length())) {
+        int length = sql.length() + rewritten.sql().length();
+        if (makeRoom(length)) {
             texts.put(key, rewritten);
             if (shape != null && rewritten.forAnyValues()) {
                 unchanged.put(shape, rewritten);
             }
+        } else if (length <= MAX_LONG_CHARACTERS) {
+            lastLong = new SoftReference<>(Map.of(key, rewritten));
         }
         return rewritten;
     }
@@ -186,6 +199,7 @@ public final class UserSql {
     private void forgetTexts() {
         texts.clear();
         unchanged.clear();
+        lastLong.clear();
         characters = 0;
     }
 

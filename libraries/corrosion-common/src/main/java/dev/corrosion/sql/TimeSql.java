@@ -50,6 +50,9 @@ public final class TimeSql {
     /** Names the form that a time has in the row after which a page starts. A node leaves the comparisons with it as they are. */
     public static final String PLACE = "corrosion_place";
 
+    private static final String OF_MILLISECONDS =
+            " WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f', @ / 1000.0, 'unixepoch') || '000000Z'";
+
     private static final String MINUTE = "'%Y-%m-%dT%H:%M'";
 
     /** The largest offset, and the minute that a time has begun. */
@@ -162,7 +165,7 @@ public final class TimeSql {
         };
     }
 
-    /** Like {@link #instant}, but also orders the years after 9999. SQLite calculates with a year that has the same calendar. */
+    /** Like {@link #instant(String)}, but also orders the years after 9999. SQLite calculates with a year that has the same calendar. */
     private static String distant(String operand) {
         String year = "CAST(substr(@, 2) AS INT)";
         String near = instant("((2000 + " + year + " % 400) || substr(@, instr(@, '-')))");
@@ -233,13 +236,19 @@ public final class TimeSql {
         // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
         return ("CASE WHEN " + isSortableInstant("@")
                         + " THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
-                        + TimeForms.ZEROS + "Z', min(length(@), 30)) WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
-                        + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
+                        + TimeForms.ZEROS + "Z', min(length(@), 30))" + OF_MILLISECONDS
+                        + " ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
                         + " instr(@ || '[', '[') - 1)) || " + fraction(20)
                         // SQLite reads offsets only up to 14 hours.
                         + " || 'Z', iif(@ GLOB '*T*[-+]1[5-8]:??', strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, min(19,"
                         + " length(@) - 6)), iif(substr(@, -6, 1) = '-', '+', '-') || substr(@, -5)) || " + fraction(20)
                         + " || 'Z', NULL), replace(@, '+', 'Y')) END")
+                .replace("@", operand);
+    }
+
+    /** Like {@link #instant(String)}, but a function of the node converts the texts in other forms. */
+    public static String instant(String operand, String function) {
+        return ("CASE WHEN " + isSortableInstant("@") + " THEN @" + OF_MILLISECONDS + " ELSE " + function + "(@) END")
                 .replace("@", operand);
     }
 

@@ -324,7 +324,7 @@ final class TimeComparisons {
         String low = "min(" + date + ", " + minute + ")";
         String high = "max(" + date + " || 'T00:00', " + minute + ") || 'a'";
         String exact = "iif(" + TimeSql.isLocal(compared) + ", " + TimeSql.local(compared) + is + TimeRoutines.LOCAL
-                + "(" + date + "), " + TimeSql.instant(compared) + is + TimeRoutines.ZONED + "(" + date + "))";
+                + "(" + date + "), " + times.instant(compared) + is + TimeRoutines.ZONED + "(" + date + "))";
         return switch (operator) {
             case GREATER, GREATER_OR_EQUAL ->
                 ranges.from(low) + " AND (" + compared + " > " + high + " OR " + exact + ")";
@@ -470,10 +470,10 @@ final class TimeComparisons {
     }
 
     /** @param isLocal whether a row is a local time. With the space with which SQLite writes UTC, that depends on the other side */
-    private static String ofDateTimes(String other, String is, String instant, String local, String isLocal) {
+    private String ofDateTimes(String other, String is, String instant, String local, String isLocal) {
         // Most rows are sortable instants, and the first test is the cheapest.
         return "CASE WHEN " + TimeSql.isSortableInstant(other) + " THEN " + other + is + instant + " WHEN " + isLocal
-                + " THEN " + TimeSql.local(other) + is + local + " ELSE " + TimeSql.instant(other) + is + instant
+                + " THEN " + TimeSql.local(other) + is + local + " ELSE " + times.instant(other) + is + instant
                 + " END";
     }
 

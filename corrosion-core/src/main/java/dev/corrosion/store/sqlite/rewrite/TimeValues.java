@@ -61,6 +61,9 @@ final class TimeValues {
     /** With this, {@code strftime} is {@code datetime} with milliseconds. jOOQ calculates times in that way. */
     private static final String SQLITE_FORMAT = "'%Y-%m-%d %H:%M:%f'";
 
+    /** With more comparisons, preparing {@link TimeSql#instant(String)} for each takes longer than calling Java for old rows. */
+    private static final int MANY_RANGES = 100;
+
     private final TypedSql sql;
     private final Edits edits;
     private final Assumptions assumptions;
@@ -74,6 +77,8 @@ final class TimeValues {
 
     /** The parameters in lists of IN, with which a client looks for each form of a time. */
     private @Nullable Set<Integer> listed;
+
+    private long ranges = -1;
 
     TimeValues(TypedSql sql, Edits edits, Assumptions assumptions) {
         this.sql = sql;
@@ -269,6 +274,8 @@ final class TimeValues {
             }
             if (value instanceof Expr.Call call) {
                 function(call, SqlNames.lower(call.name()), call.arguments());
+            } else if (value instanceof Expr.Case choice && choice.branches().size() == 3) {
+                shorten(choice);
             }
         }
     }
@@ -343,6 +350,30 @@ final class TimeValues {
     /** Returns whether an operand is a stored form with which a page is compared. */
     boolean isStoredForm(Expr value, Operator operator) {
         return isPlace(value.bare()) || (operator.isRange() && value.bare() instanceof Expr.Parameter);
+    }
+
+    /** Returns SQL for the form of an instant. */
+    String instant(String operand) {
+        return hasManyRanges() ? TimeSql.instant(operand, TimeRoutines.INSTANT) : TimeSql.instant(operand);
+    }
+
+    private boolean hasManyRanges() {
+        if (ranges < 0) {
+            ranges = sql.nodes.stream()
+                    .filter(node ->
+                            node instanceof Expr.Binary test && test.operator().isRange())
+                    .count();
+        }
+        return ranges > MANY_RANGES;
+    }
+
+    /** Shortens the conversion of a column that a client has written. */
+    private void shorten(Expr.Case choice) {
+        if (choice.branches().get(0).result() instanceof Expr.Name column
+                && hasManyRanges()
+                && sql.parsed.text(choice).equals(TimeSql.instant(sql.parsed.text(column)))) {
+            edits.replace(choice, instant(edits.text(column)));
+        }
     }
 
     String sortKey(Expr value) {
