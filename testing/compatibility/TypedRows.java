@@ -61,9 +61,11 @@ public final class TypedRows {
                 String name = arguments[1] + " " + value.getClass().getSimpleName();
                 client.write(Statement.of(
                         "INSERT INTO typed VALUES (?1, ?2, ?2, 1) ON CONFLICT DO UPDATE SET writes = writes + 1", name, value));
+                boolean hasOrder = !(value instanceof Month || value instanceof Period);
                 List<Row> rows = client.query(Statement.of(
                         "SELECT id, value, writes, (SELECT count(*) FROM typed WHERE name = ?1) FROM typed"
-                                + " WHERE name = ?1 AND id = ?2 AND value IN (?2) AND value BETWEEN ?2 AND ?2",
+                                + " WHERE name = ?1 AND id = ?2 AND value IN (?2)"
+                                + (hasOrder ? " AND value BETWEEN ?2 AND ?2" : ""),
                         name,
                         value));
                 if (rows.size() != 1
