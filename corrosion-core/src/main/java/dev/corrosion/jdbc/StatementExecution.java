@@ -47,7 +47,12 @@ final class StatementExecution implements JdbcResultSet.Owner {
             }
         }
 
-        /** Adds this statement to the log of a transaction, with the text that was prepared for it. */
+        /** Returns the rewritten text with the SQL that gives new rows their ids. */
+        String withIds(Connection driver, String text) throws SQLException {
+            return sql.writes() ? UserSql.ids(driver).complete(text) : text;
+        }
+
+        /** Adds this statement to the log of a transaction. Its rewritten text lacks the SQL for ids, which would fill the log. */
         StatementLog.Entry log(BorrowedConnection borrowed, String text, long maxRows) {
             StatementLog log = borrowed.log();
             BoundStatement kept = log.isComplete()
@@ -64,7 +69,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         private void rerun(
                 BorrowedConnection borrowed, Connection driver, String text, long maxRows, StatementLog.Entry result)
                 throws SQLException {
-            DriverSql replayed = new DriverSql(text, false);
+            DriverSql replayed = new DriverSql(withIds(driver, text), false);
             PreparedStatement prepared = borrowed.prepare(driver, replayed);
             CheckedWrite checked = sql.writes() ? borrowed.checkedWrite() : null;
             try {
@@ -98,6 +103,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
 
     /** SQL from which the open statement was prepared. */
     private String prepares = "";
+
+    /** The open statement of a batch as it is logged. */
+    private String openText = "";
 
     /** Whether the text that was last rewritten, and the open statement of a batch, have a RETURNING for generated keys. */
     private boolean returnsKeys;
@@ -143,9 +151,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         String text = rewrite(driver, entry, keys);
-        PreparedStatement prepared = current.prepare(driver, forDriver(text));
+        String complete = entry.withIds(driver, text);
+        PreparedStatement prepared = current.prepare(driver, forDriver(complete));
         open = prepared;
-        prepares = text;
+        prepares = complete;
         prepared.setLargeMaxRows(statement.maxRows());
         entry.bind(prepared);
         StatementLog.Entry noted = entry.log(current, text, statement.maxRows());
@@ -242,13 +251,15 @@ final class StatementExecution implements JdbcResultSet.Owner {
         // The entries of a prepared statement mostly have the same text, which is prepared once.
         boolean same = entry.sql().equals(sql) && UserSql.of(driver, sql.text()).suits(entry.values());
         PreparedStatement prepared = open;
-        String text = same && prepared != null ? prepares : rewrite(driver, entry, keys);
+        String text = same && prepared != null ? openText : rewrite(driver, entry, keys);
+        String complete = same && prepared != null ? prepares : entry.withIds(driver, text);
         boolean ofKeys = (same && prepared != null) ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
-            prepared = current.prepare(driver, forDriver(text));
+            prepared = current.prepare(driver, forDriver(complete));
             if (same) {
                 open = prepared;
-                prepares = text;
+                prepares = complete;
+                openText = text;
                 openReturnsKeys = ofKeys;
             }
         }
@@ -258,7 +269,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         try {
             long count = count(prepared, execute(current, prepared, entry), keys, ofKeys, noted);
             if (!same) {
-                current.releaseStatement(forDriver(text), prepared);
+                current.releaseStatement(forDriver(complete), prepared);
             }
             return count;
         } catch (SQLException e) {
@@ -271,14 +282,14 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
     }
 
-    /** Returns the text that is prepared for a statement. */
+    /** Returns the text that is prepared for a statement, apart from {@linkplain BoundStatement#withIds its ids}. */
     private String rewrite(Connection driver, BoundStatement entry, GeneratedKeys keys) throws SQLException {
         JdbcSql written = entry.sql();
         String complete = keys.complete(driver, written);
         Rewritten rewritten = UserSql.of(driver, complete, entry.values());
         returnsKeys = !complete.equals(written.text());
         decimals = rewritten.decimals();
-        return written.writes() ? UserSql.ids(driver).complete(rewritten.sql()) : rewritten.sql();
+        return rewritten.sql();
     }
 
     @Override

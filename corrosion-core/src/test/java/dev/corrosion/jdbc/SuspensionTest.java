@@ -251,6 +251,28 @@ class SuspensionTest {
     }
 
     @Test
+    @Tag("medium")
+    void theSqlForNewIdsTakesNoRoomInTheLog(@TempDir Path directory) throws SQLException {
+        int rows = 100;
+        int bytesForAnId = 150;
+        String insert = "INSERT OR IGNORE INTO t VALUES (?1)" + ", (?1)".repeat(rows - 1);
+        try (TestNode other = TestNode.withSchema(directory, "CREATE TABLE t (id INTEGER PRIMARY KEY);");
+                Connection connection = other.begin();
+                PreparedStatement batch = connection.prepareStatement(insert)) {
+            for (long bytes = 0; bytes <= StatementLog.MAX_BYTES; bytes += rows * bytesForAnId) {
+                batch.setInt(1, 1);
+                batch.addBatch();
+            }
+            batch.executeBatch();
+
+            other.corrosion.write(Statement.of("INSERT INTO t VALUES (2)"));
+            connection.commit();
+
+            assertThat(query(connection, "SELECT id FROM t ORDER BY id")).containsExactly("1", "2");
+        }
+    }
+
+    @Test
     void closingTheNodeEndsASuspendedTransaction() throws SQLException {
         try (Connection first = node.begin();
                 Connection second = node.begin()) {
