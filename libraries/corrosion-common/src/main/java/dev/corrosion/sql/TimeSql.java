@@ -50,9 +50,6 @@ public final class TimeSql {
     /** Names the form that a time has in the row after which a page starts. A node leaves the comparisons with it as they are. */
     public static final String PLACE = "corrosion_place";
 
-    private static final String OF_MILLISECONDS =
-            " WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f', @ / 1000.0, 'unixepoch') || '000000Z'";
-
     private static final String MINUTE = "'%Y-%m-%dT%H:%M'";
 
     /** The largest offset, and the minute that a time has begun. */
@@ -233,22 +230,22 @@ public final class TimeSql {
      * zone counts as UTC. Years after 9999 come last, and other values stay as they are.
      */
     public static String instant(String operand) {
-        // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
-        return ("CASE WHEN " + isSortableInstant("@")
-                        + " THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
-                        + TimeForms.ZEROS + "Z', min(length(@), 30))" + OF_MILLISECONDS
-                        + " ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
-                        + " instr(@ || '[', '[') - 1)) || " + fraction(20)
+        String others =
+                "coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, instr(@ || '[', '[') - 1)) || " + fraction(20)
                         // SQLite reads offsets only up to 14 hours.
                         + " || 'Z', iif(@ GLOB '*T*[-+]1[5-8]:??', strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, min(19,"
                         + " length(@) - 6)), iif(substr(@, -6, 1) = '-', '+', '-') || substr(@, -5)) || " + fraction(20)
-                        + " || 'Z', NULL), replace(@, '+', 'Y')) END")
-                .replace("@", operand);
+                        + " || 'Z', NULL), replace(@, '+', 'Y'))";
+        return instant(operand, others);
     }
 
-    /** Like {@link #instant(String)}, but a function of the node converts the texts in other forms. */
-    public static String instant(String operand, String function) {
-        return ("CASE WHEN " + isSortableInstant("@") + " THEN @" + OF_MILLISECONDS + " ELSE " + function + "(@) END")
+    /** @param others SQL that converts {@code @} if it is a text that does not end with Z, or a distant time */
+    public static String instant(String operand, String others) {
+        // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
+        return ("CASE WHEN " + isSortableInstant("@")
+                        + " THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
+                        + TimeForms.ZEROS + "Z', min(length(@), 30)) WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
+                        + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE " + others + " END")
                 .replace("@", operand);
     }
 

@@ -354,7 +354,9 @@ final class TimeValues {
 
     /** Returns SQL for the form of an instant. */
     String instant(String operand) {
-        return hasManyRanges() ? TimeSql.instant(operand, TimeRoutines.INSTANT) : TimeSql.instant(operand);
+        return hasManyRanges()
+                ? TimeSql.instant(operand, TimeRoutines.INSTANT + "(" + TimeRoutines.OF_TEXT + "(@))")
+                : TimeSql.instant(operand);
     }
 
     private boolean hasManyRanges() {
@@ -387,11 +389,19 @@ final class TimeValues {
                 && call.arguments().stream()
                         .anyMatch(argument -> sql.type(argument).time() == null && argument.has(Expr.Parameter.class));
         if (mayBeMixed || sql.isMixed(sql.type(call))) {
+            String plain = edits.text(call);
+            // Times of one kind need no Java.
+            String areAlike = mayBeMixed && call.arguments().size() == 2 && edits.isRepeatable(call)
+                    ? call.arguments().stream()
+                            .map(argument -> "substr(" + edits.text(argument) + ", -1) = 'Z'")
+                            .collect(Collectors.joining(") = (", "(", ")"))
+                    : null;
             call.arguments()
                     .forEach(argument ->
                             edits.replace(argument, TimeRoutines.RANKED + "(" + edits.text(argument) + ")"));
             // The result keeps the text of its row, which IN and USING look for.
-            String chosen = TimeRoutines.UNRANKED + "(" + edits.text(call) + ")";
+            String ranked = TimeRoutines.UNRANKED + "(" + edits.text(call) + ")";
+            String chosen = areAlike != null ? "iif(" + areAlike + ", " + plain + ", " + ranked + ")" : ranked;
             edits.replace(call, chosen);
             found.put(call, new Time(call, Kind.CALCULATED, chosen, chosen, chosen));
         }
