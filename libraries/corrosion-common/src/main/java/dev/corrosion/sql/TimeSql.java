@@ -239,7 +239,7 @@ public final class TimeSql {
         return instant(operand, others);
     }
 
-    /** @param others SQL that converts {@code @} if it is a text that does not end with Z, or a distant time */
+    /** Like {@link #instant(String)}, with other SQL for the rare forms. That SQL has an at sign in place of the operand. */
     public static String instant(String operand, String others) {
         // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
         return ("CASE WHEN " + isSortableInstant("@")
