@@ -254,7 +254,7 @@ class SuspensionTest {
     @Tag("medium")
     void theSqlForNewIdsTakesNoRoomInTheLog(@TempDir Path directory) throws SQLException {
         int rows = 100;
-        int bytesForAnId = 150;
+        long bytesForAnId = 150;
         String insert = "INSERT OR IGNORE INTO t VALUES (?1)" + ", (?1)".repeat(rows - 1);
         try (TestNode other = TestNode.withSchema(directory, "CREATE TABLE t (id INTEGER PRIMARY KEY);");
                 Connection connection = other.begin();
