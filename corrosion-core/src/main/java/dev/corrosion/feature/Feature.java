@@ -85,8 +85,11 @@ public record Feature(int number) {
     /** Adds to an inquiry which of its tables have no rows, and which releases have stopped last. */
     public static final Feature EMPTY_TABLES = new Feature(22);
 
+    /** Adds to changes the last tick of their sender's generated keys. */
+    public static final Feature KEY_CLOCK = new Feature(23);
+
     /** Features that this release supports. */
-    public static final Set<Feature> SUPPORTED = upTo(22);
+    public static final Set<Feature> SUPPORTED = upTo(23);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

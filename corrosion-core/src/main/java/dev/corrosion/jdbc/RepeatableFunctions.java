@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConfig;
@@ -149,6 +150,11 @@ public final class RepeatableFunctions implements AutoCloseable {
     /** Sets the statement that keeps or repeats the values from now on; null for none. */
     void serve(StatementLog.@Nullable Entry running) {
         statement = running;
+    }
+
+    /** Returns a generator that gives a replayed statement the keys of its first run. */
+    public LongSupplier repeatable(LongSupplier keys) {
+        return () -> statement == null ? keys.getAsLong() : statement.key(keys);
     }
 
     private byte[] draw(int length) {

@@ -10,9 +10,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ final class StatementLog {
     static final StatementLog NONE = new StatementLog(new RepeatableFunctions(), 0);
 
     private static final int ENTRY_BYTES = 200;
+    private static final long[] NO_KEYS = {};
 
     enum Kind {
         WRITE,
@@ -158,6 +161,9 @@ final class StatementLog {
         private long hash = ValueHash.EMPTY;
         private long rowsRead;
         private int draws;
+        private long[] keys = NO_KEYS;
+        private int keysKept;
+        private int keysUsed;
         private @Nullable String now;
 
         /** Primary result code of SQLite if the statement has failed, else 0. */
@@ -259,6 +265,19 @@ final class StatementLog {
             return first.length == length ? first : source.apply(length);
         }
 
+        /** Returns the next generated key of the first run, or a new one. */
+        long key(LongSupplier generator) {
+            if (keysUsed == keysKept) {
+                if (keysKept == keys.length) {
+                    keys = Arrays.copyOf(keys, 2 * keysKept + 1);
+                    spend((keys.length - keysKept) * (long) Long.BYTES);
+                }
+                keys[keysKept] = generator.getAsLong();
+                keysKept++;
+            }
+            return keys[keysUsed++];
+        }
+
         /** Runs the statement again. Another result replaces the logged one only if it is {@code accepted}. */
         private boolean repeats(Connection connection, boolean accepted) throws SQLException {
             long seenHash = hash;
@@ -266,6 +285,7 @@ final class StatementLog {
             int failed = 0;
             hash = ValueHash.EMPTY;
             draws = 0;
+            keysUsed = 0;
             functions.serve(this);
             try {
                 try {

@@ -40,6 +40,7 @@ import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncServer;
 import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.keys.KeyGenerator;
 import dev.corrosion.node.lookups.PeerLookups;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
@@ -176,6 +177,9 @@ final class CorrosionNode implements SupervisedNode {
                 () -> antiEntropy.progress().gate().pass(CallOrigin.APPLICATION),
                 replication.priorityChanges());
         ClockSkew clocks = new ClockSkew(context, membership);
+        KeyGenerator keys = new KeyGenerator(context, membership, state.runs());
+        membership.addListener(keys);
+        context.replica().keys().generateWith(replication.writer().functions().repeatable(keys::next));
         this.parts = new NodeParts(
                 context,
                 membership,
@@ -189,6 +193,7 @@ final class CorrosionNode implements SupervisedNode {
                 security,
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
+                keys,
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
                 new IdentityRenewal(context, replication.writer(), membership, antiEntropy.progress()),
                 new DamageWatch(context, membership, antiEntropy),

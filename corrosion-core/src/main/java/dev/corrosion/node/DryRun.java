@@ -16,12 +16,12 @@ import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.node.runtime.DeafListener;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.schema.ClusterMark;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
@@ -111,7 +111,7 @@ final class DryRun {
                 connection,
                 schema,
                 options.allowDestructiveSchema(),
-                InsertStatement.isClustered(connection) && SyncMarks.isJoining(connection),
+                ClusterMark.isClustered(connection) && SyncMarks.isJoining(connection),
                 refuses));
     }
 

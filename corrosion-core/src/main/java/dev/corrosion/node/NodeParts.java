@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.keys.KeyGenerator;
 import dev.corrosion.node.lookups.PeerLookups;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.replication.Replication;
@@ -31,6 +32,7 @@ record NodeParts(
         NodeSecurity security,
         Backups backups,
         ClockSkew clocks,
+        KeyGenerator keys,
         RowExpiry expiry,
         IdentityRenewal identity,
         DamageWatch damage,

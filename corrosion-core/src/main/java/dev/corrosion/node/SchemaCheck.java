@@ -20,11 +20,11 @@ import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
+import dev.corrosion.schema.ClusterMark;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.Database;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
@@ -98,10 +98,9 @@ record SchemaCheck(
 
     /** If this release has served undecided, the one that corrects it must not pass it on as admitted. */
     private static void recordRefusal(ProposedSchema schema, Database database) {
-        CompletableFuture<Boolean> recorded =
-                database.writeInternal(connection -> InsertStatement.isClustered(connection)
-                        && !UnadmittedTables.countAsAdmitted(connection, schema)
-                        && UnadmittedTables.markRefused(connection));
+        CompletableFuture<Boolean> recorded = database.writeInternal(connection -> ClusterMark.isClustered(connection)
+                && !UnadmittedTables.countAsAdmitted(connection, schema)
+                && UnadmittedTables.markRefused(connection));
         Futures.join(recorded.exceptionally(failure -> false)); // the refusal is the error to show
     }
 
@@ -117,7 +116,7 @@ record SchemaCheck(
     /** Only reads. */
     static Local read(Connection connection, ProposedSchema schema, boolean allowDestructive, @Nullable ActorId self)
             throws SQLException {
-        boolean clustered = InsertStatement.isClustered(connection);
+        boolean clustered = ClusterMark.isClustered(connection);
         // A release that hides rows stops its rollout, so it is no baseline for an instance on an empty directory
         // either.
         ClusterTables all = ClusterTables.readIfPresent(connection).withoutOwn(HiddenRows.tablesIn(connection));

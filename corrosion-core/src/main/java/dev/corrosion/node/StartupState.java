@@ -20,11 +20,11 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
+import dev.corrosion.schema.ClusterMark;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.sync.InitialSync;
 import dev.corrosion.sync.SyncStateMachine;
 import java.sql.Connection;
@@ -87,7 +87,7 @@ record StartupState(
         UnadmittedTables.withdraw(connection, replica.schema(), schema, SyncMarks.isJoining(connection));
         boolean expectsPeers = healing || !options.cluster().bootstrap().isEmpty();
         Optional<Admission> undecided =
-                expectsPeers || InsertStatement.isClustered(connection) ? unanswered : Optional.empty();
+                expectsPeers || ClusterMark.isClustered(connection) ? unanswered : Optional.empty();
         if (undecided.isPresent()) {
             UnadmittedTables.mark(connection, undecided.get().news());
         } else {
@@ -102,7 +102,7 @@ record StartupState(
             SyncMarks.setJoiningIfNew(connection);
         }
         if (named || expectsPeers) {
-            InsertStatement.markClustered(connection);
+            ClusterMark.markClustered(connection);
         }
         label(
                 connection,

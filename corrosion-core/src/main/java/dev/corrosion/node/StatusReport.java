@@ -144,6 +144,7 @@ final class StatusReport {
         warnings.addAll(parts.membership().holderWarnings());
         warnings.addAll(parts.security().warnings(now));
         warnings.addAll(parts.clocks().warnings());
+        warnings.addAll(parts.keys().warnings());
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
         if (!parts.context().database().isSilent(DiskWait.REPORT)) { // these look for their files

@@ -48,6 +48,17 @@ final class ChangeCodec {
         }
     }
 
+    static void writeKeyTick(ByteWriter out, long tick) {
+        if (tick > 0) {
+            out.field(Feature.KEY_CLOCK, field -> field.varint(tick));
+        }
+    }
+
+    static long readKeyTick(ByteReader in) {
+        ByteReader field = in.field(Feature.KEY_CLOCK);
+        return field == null ? 0 : field.number();
+    }
+
     /** Returns the keys and the values, each length-prefixed, and then the flags of the parts with the rest. */
     static byte[][] writeSections(List<VersionPart> parts) {
         Sections<ByteWriter> out =

@@ -16,7 +16,7 @@ final class CompressedChanges implements Payload {
     static final int MAX_INFLATED_BYTES = 4 << 20;
 
     private final Changes changes;
-    private byte @Nullable [] compressed;
+    private @Nullable Payload compressed;
 
     CompressedChanges(Changes changes) {
         this.changes = changes;
@@ -28,31 +28,36 @@ final class CompressedChanges implements Payload {
     }
 
     @Override
-    public synchronized byte[] complete() {
+    public byte[] complete() {
+        return compressed().complete();
+    }
+
+    @Override
+    public byte @Nullable [] encodedFor(Software peer) {
+        return compressed().encodedFor(peer);
+    }
+
+    private synchronized Payload compressed() {
         if (compressed == null) {
             compressed = compress();
         }
         return compressed;
     }
 
-    @Override
-    public byte[] encodedFor(Software peer) {
-        return complete();
-    }
-
-    private byte[] compress() {
+    private Payload compress() {
         byte[][] sections = ChangeCodec.writeSections(changes.parts());
         int size = Arrays.stream(sections).mapToInt(section -> section.length).sum();
         byte[] deflated = Zlib.deflate(sections);
         if (size > MAX_INFLATED_BYTES || deflated.length > size - size / 8) {
-            return Wire.uncompressed(changes).complete();
+            return Wire.uncompressed(changes);
         }
         ByteWriter out = new ByteWriter(deflated.length + 16);
         out.u8(Wire.VERSION);
         out.type(MessageType.COMPRESSED_CHANGES);
         out.varint(size);
         out.blob(deflated);
-        return out.toBytes();
+        ChangeCodec.writeKeyTick(out, changes.keyTick());
+        return out.toPayload();
     }
 
     static Changes read(ByteReader in) {
@@ -61,6 +66,7 @@ final class CompressedChanges implements Payload {
             throw new ProtocolException(
                     "changes that inflate to " + size + " bytes, but at most " + MAX_INFLATED_BYTES + " are allowed");
         }
-        return new Changes(ChangeCodec.readSections(new ByteReader(Zlib.inflate(in.blob(), (int) size))));
+        ByteReader sections = new ByteReader(Zlib.inflate(in.blob(), (int) size));
+        return new Changes(ChangeCodec.readSections(sections), ChangeCodec.readKeyTick(in));
     }
 }

@@ -78,6 +78,7 @@ public final class Wire {
         } else if (message instanceof Changes changes) {
             out.type(MessageType.CHANGES);
             ChangeCodec.write(out, changes.parts());
+            ChangeCodec.writeKeyTick(out, changes.keyTick());
         } else if (message instanceof EmptyVersions empty) {
             out.type(MessageType.EMPTY_VERSIONS);
             out.actor(empty.actor());
@@ -170,7 +171,7 @@ public final class Wire {
                 switch (type) {
                     case SWIM -> SwimCodec.readPacket(in);
                     case PUSH_PULL -> SwimCodec.readView(in);
-                    case CHANGES -> new Changes(ChangeCodec.read(in));
+                    case CHANGES -> new Changes(ChangeCodec.read(in), ChangeCodec.readKeyTick(in));
                     case COMPRESSED_CHANGES -> CompressedChanges.read(in);
                     case FETCH_NOTICE -> new FetchNotice(readVersions(in));
                     case LOOKUP_REQUEST -> LookupCodec.readRequest(in);

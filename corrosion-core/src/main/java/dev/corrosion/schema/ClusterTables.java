@@ -7,7 +7,6 @@ import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.binding.InsertStatement;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -227,7 +226,7 @@ public final class ClusterTables {
         return new DeclaredTables(
                 known.ownDeclarations().stream().collect(names),
                 known.all().stream().collect(Collectors.groupingBy(TableDeclaration::application, names)),
-                !InsertStatement.isClustered(connection));
+                !ClusterMark.isClustered(connection));
     }
 
     public long digest() {

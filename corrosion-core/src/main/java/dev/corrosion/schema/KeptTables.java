@@ -10,7 +10,6 @@ import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.WireNames;
-import dev.corrosion.sql.binding.InsertStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ public final class KeptTables {
 
     /** Adds declarations that a peer knows. Returns the tables that were created or changed. */
     public Set<String> learn(List<TableDeclaration> declarations) throws SQLException {
-        InsertStatement.markClustered(connection);
+        ClusterMark.markClustered(connection);
         ClusterTables before = ClusterTables.read(connection);
         ClusterTables known = before.plus(declarations);
         if (!known.isSameAs(before)) {
@@ -66,7 +65,7 @@ public final class KeptTables {
     void declare(ProposedSchema schema) throws SQLException {
         ClusterTables.createTable(connection);
         ClusterTables before = ClusterTables.read(connection);
-        boolean clustered = InsertStatement.isClustered(connection);
+        boolean clustered = ClusterMark.isClustered(connection);
         ClusterTables known = (clustered ? before : ClusterTables.NONE).declaring(schema.declarations);
         known = known.plus(unannounced(known, schema.since));
         if (!known.isSameAs(before)) {

@@ -12,7 +12,6 @@ import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.schema.UnadmittedTables.Withdrawal;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -61,7 +60,7 @@ public final class SchemaMigration {
     public static SchemaPlan planStart(
             Connection connection, ProposedSchema schema, boolean allowDestructive, boolean joining, boolean refuses)
             throws SQLException {
-        Withdrawal withdrawal = InsertStatement.isClustered(connection)
+        Withdrawal withdrawal = ClusterMark.isClustered(connection)
                 ? UnadmittedTables.withdrawal(connection, schema, joining)
                 : Withdrawal.NONE;
         return plan(connection, schema.declared, schema.sources, allowDestructive, withdrawal, refuses);
@@ -84,7 +83,7 @@ public final class SchemaMigration {
         SchemaFaults faults = new SchemaFaults(sources);
         List<PlannedStep> steps = new SchemaPlanner(
                         connection, declared, present, memory, replicated, allowDestructive, faults)
-                .plan(InsertStatement.isClustered(connection));
+                .plan(ClusterMark.isClustered(connection));
         if (refuses && !allowDestructive) {
             refuseDestructive(withoutAdmitted(connection, steps, withdrawal), faults);
         }
@@ -163,7 +162,7 @@ public final class SchemaMigration {
             boolean serving) {
         DeclaredSchema declared = schema.declared;
         try {
-            boolean mayHide = !serving && InsertStatement.isClustered(connection);
+            boolean mayHide = !serving && ClusterMark.isClustered(connection);
             SchemaMemory memory = SchemaMemory.read(connection);
             PresentSchema present = PresentSchema.read(connection);
             Set<String> replicated =
@@ -223,7 +222,7 @@ public final class SchemaMigration {
      */
     private static List<PlannedStep> withoutAdmitted(
             Connection connection, List<PlannedStep> steps, Withdrawal withdrawal) throws SQLException {
-        if (steps.isEmpty() || !InsertStatement.isClustered(connection)) {
+        if (steps.isEmpty() || !ClusterMark.isClustered(connection)) {
             return steps;
         }
         Set<String> judged =

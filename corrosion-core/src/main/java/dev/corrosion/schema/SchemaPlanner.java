@@ -25,7 +25,6 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.WireNames;
-import dev.corrosion.sql.binding.InsertStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -87,7 +86,7 @@ final class SchemaPlanner {
         this.replicated = replicated;
         this.withRenamedColumns =
                 replicated.isEmpty() ? Set.of() : Set.copyOf(PlainSql.texts(connection, WireNames.OF_ALL));
-        this.clustered = InsertStatement.isClustered(connection);
+        this.clustered = ClusterMark.isClustered(connection);
         this.discards = allowDestructive && !clustered;
     }
 

@@ -53,7 +53,8 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
     }
 
     /**
-     * Returns the trigger with its condition and statements as {@link UserSql} rewrites them, since SQLite runs them by itself.
+     * Returns the trigger with its condition and statements as {@link UserSql} rewrites them and gives them ids, since SQLite runs
+     * them by itself.
      *
      * @param schema a connection that has all tables and views
      */
@@ -74,7 +75,7 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
         for (int first = begin + 1, i = first; i < tokens.size(); i++) {
             if (tokens.get(i).kind() == SqlToken.Kind.SEMICOLON) {
                 String statement = SqlToken.span(sql, tokens.subList(first, i));
-                String rewritten = UserSql.inTrigger(schema, statement, table);
+                String rewritten = UserSql.ids(schema).complete(UserSql.inTrigger(schema, statement, table));
                 changed |= !rewritten.equals(statement);
                 body.append(rewritten).append("; ");
                 first = i + 1;

@@ -47,6 +47,10 @@ class GeneratedKeysTest {
         }
     }
 
+    private static List<String> lastIds(Connection connection, int count) throws SQLException {
+        return query(connection, "SELECT id FROM (SELECT id FROM n ORDER BY id DESC LIMIT " + count + ") ORDER BY id");
+    }
+
     @Test
     void connectionKnowsItsLastRowidOutsideOfATransaction(@TempDir Path directory) throws SQLException {
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
@@ -71,23 +75,24 @@ class GeneratedKeysTest {
     void returnsTheKeyOfEachRow(@TempDir Path directory) throws SQLException {
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
                 Connection connection = node.connect()) {
-            assertThat(insert(connection, "INSERT INTO n (title) VALUES ('a'), ('b'), ('c')"))
-                    .containsExactly("1", "2", "3");
+            List<String> first = insert(connection, "INSERT INTO n (title) VALUES ('a'), ('b'), ('c')");
+            assertThat(first).isEqualTo(lastIds(connection, 3));
             assertThat(insert(connection, "INSERT INTO t VALUES ('k', 'a')")).isEmpty();
             assertThat(insert(
                             connection,
-                            "INSERT INTO n (id, title) VALUES (2, 'B') ON CONFLICT (id) DO UPDATE SET title = 'B'"))
+                            "INSERT INTO n (id, title) VALUES (" + first.get(1)
+                                    + ", 'B') ON CONFLICT (id) DO UPDATE SET title = 'B'"))
                     .as("an upsert that updates")
-                    .containsExactly("2");
-            assertThat(insert(connection, "INSERT OR IGNORE INTO n (id, title) VALUES (1, 'x')"))
+                    .containsExactly(first.get(1));
+            assertThat(insert(connection, "INSERT OR IGNORE INTO n (id, title) VALUES (" + first.get(0) + ", 'x')"))
                     .isEmpty();
-            assertThat(insert(connection, "INSERT INTO n (title) SELECT title FROM n WHERE id < 3 ORDER BY id"))
-                    .containsExactly("4", "5");
+            assertThat(insert(connection, "INSERT INTO n (title) SELECT title FROM n WHERE title <> 'c' ORDER BY id"))
+                    .isEqualTo(lastIds(connection, 2));
             assertThat(insert(connection, "INSERT INTO t VALUES ('l', 'b')", "NAME", "title"))
                     .containsExactly("l b");
             assertThat(insert(connection, "INSERT INTO w VALUES (7, 'b')", "id"))
                     .containsExactly("7");
-            assertThat(insert(connection, "INSERT INTO n DEFAULT VALUES", "id")).containsExactly("6");
+            assertThat(insert(connection, "INSERT INTO n DEFAULT VALUES", "id")).isEqualTo(lastIds(connection, 1));
             assertThat(insert(connection, "UPDATE n SET rank = 1")).isEmpty();
             try (PreparedStatement batch = connection.prepareStatement(
                     "INSERT INTO n (title) VALUES (?)", java.sql.Statement.RETURN_GENERATED_KEYS)) {
@@ -96,7 +101,7 @@ class GeneratedKeysTest {
                     batch.addBatch();
                 }
                 assertThat(batch.executeBatch()).containsExactly(1, 1);
-                assertThat(keys(batch)).containsExactly("7", "8");
+                assertThat(keys(batch)).isEqualTo(lastIds(connection, 2));
             }
             try (java.sql.Statement statement = connection.createStatement()) {
                 assertThat(statement.execute(
@@ -104,7 +109,7 @@ class GeneratedKeysTest {
                         .as("has a result")
                         .isFalse();
                 assertThat(statement.getUpdateCount()).isEqualTo(1);
-                assertThat(keys(statement)).containsExactly("9");
+                assertThat(keys(statement)).isEqualTo(lastIds(connection, 1));
             }
         }
     }
@@ -115,7 +120,6 @@ class GeneratedKeysTest {
         try (TestNode first = TestNode.withSchema(one, SCHEMA)) {
             try (Connection connection = first.connect()) {
                 execute(connection, "INSERT INTO n (title) VALUES ('alone')");
-                assertThat(query(connection, "SELECT id FROM n")).containsExactly("1");
             }
             try (TestNode second = TestNode.withSchema(other, SCHEMA, first.address())) {
                 insertInEveryWay(second); // possibly before it has joined the cluster

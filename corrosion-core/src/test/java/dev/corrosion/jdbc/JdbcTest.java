@@ -149,32 +149,35 @@ class JdbcTest {
 
     @Test
     void generatedKeysBelongToTheTableNotToReplicationMetadata() throws SQLException {
-        execute(connection, "INSERT INTO numbered (id, title) VALUES (41, 'before')");
         try (PreparedStatement insert = connection.prepareStatement(
                 "INSERT INTO numbered (title) VALUES (?)", Statement.RETURN_GENERATED_KEYS)) {
             insert.setString(1, "x");
             insert.executeUpdate();
-            assertThat(keys(insert)).containsExactly(42L);
+            assertThat(keys(insert)).containsExactly(idOf("x"));
 
             for (String title : List.of("y", "z")) {
                 insert.setString(1, title);
                 insert.addBatch();
             }
             assertThat(insert.executeBatch()).containsExactly(1, 1);
-            assertThat(keys(insert)).containsExactly(43L, 44L);
+            assertThat(keys(insert)).containsExactly(idOf("y"), idOf("z"));
         }
         try (PreparedStatement insert =
                 connection.prepareStatement("INSERT INTO numbered (title) VALUES ('w')", new String[] {"id"})) {
             insert.executeUpdate();
             try (ResultSet key = insert.getGeneratedKeys()) {
                 assertThat(key.next()).isTrue();
-                assertThat(key.getLong("id")).isEqualTo(45);
+                assertThat(key.getLong("id")).isEqualTo(idOf("w"));
             }
         }
         try (Statement insert = connection.createStatement()) {
             insert.executeUpdate("INSERT INTO numbered (title) VALUES ('v')");
             assertThat(keys(insert)).as("not requested").isEmpty();
         }
+    }
+
+    private long idOf(String title) throws SQLException {
+        return Long.parseLong(query(connection, "SELECT id FROM numbered WHERE title = '" + title + "'").get(0));
     }
 
     private static List<Long> keys(Statement statement) throws SQLException {

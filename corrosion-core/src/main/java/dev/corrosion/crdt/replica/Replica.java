@@ -29,6 +29,7 @@ public final class Replica implements ConnectionSetup {
     private final HiddenRows hidden = new HiddenRows(writer, catalog);
     private final LocalWrites local = new LocalWrites(catalog, hidden);
     private final Versions versions = new Versions();
+    private final KeyClock keys = new KeyClock();
     private final OwnActor own;
     private final Recorder recorder;
     private final Merges merges;
@@ -80,6 +81,10 @@ public final class Replica implements ConnectionSetup {
         return recorder;
     }
 
+    public KeyClock keys() {
+        return keys;
+    }
+
     public ForeignKeys foreignKeys() {
         return foreignKeys;
     }
@@ -117,6 +122,7 @@ public final class Replica implements ConnectionSetup {
         writer.open(connection);
         local.register(connection);
         foreignKeys.register(connection);
+        keys.register(connection);
         InstalledTriggers.keepInMemory(connection);
         try {
             PlainSql.execute(connection, "BEGIN IMMEDIATE");
@@ -124,6 +130,7 @@ public final class Replica implements ConnectionSetup {
                 InternalTables.prepare(connection);
                 own.identify(connection, keepIdentity, offline);
                 catalog.load(connection, own.number());
+                keys.load(connection);
                 PlainSql.execute(connection, "COMMIT");
             } catch (Throwable e) {
                 PlainSql.rollBackAfter(connection, e);
@@ -146,6 +153,7 @@ public final class Replica implements ConnectionSetup {
         own.reload(connection);
         catalog.load(connection, own.number());
         versions.advance(Identity.lastVersion(connection));
+        keys.load(connection);
         hidden.changed();
         hidden.publish();
     }
@@ -156,6 +164,7 @@ public final class Replica implements ConnectionSetup {
         versions.commit(); // whatever happens next, a version is used only once
         local.transactionEnded();
         catalog.commit();
+        keys.committed();
         writer.statements().enlarge(Math.min(STATEMENTS_PER_TABLE * tables().size(), MAX_STATEMENTS));
         hidden.publish();
     }
@@ -167,6 +176,7 @@ public final class Replica implements ConnectionSetup {
         catalog.rollBack();
         writer.actors().forget();
         versions.rollBack();
+        keys.rolledBack();
     }
 
     @Override
@@ -180,6 +190,7 @@ public final class Replica implements ConnectionSetup {
         local.end();
         writer.actors().forget();
         versions.undo();
+        keys.rolledBack();
     }
 
     @Override
@@ -195,6 +206,7 @@ public final class Replica implements ConnectionSetup {
     @Override
     public void closing(Connection connection) throws SQLException {
         InternalTables.putMeta(connection, Identity.VERSION, versions.committed());
+        keys.closing(connection);
     }
 
     @Override

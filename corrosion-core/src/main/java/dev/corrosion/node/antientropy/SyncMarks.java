@@ -3,8 +3,8 @@ package dev.corrosion.node.antientropy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.schema.ClusterMark;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.sync.SyncStateMachine.Memory;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,7 +32,7 @@ public final class SyncMarks {
 
     /** Marks a database that is given seed nodes for the first time. Call it before that is recorded. */
     public static void setJoiningIfNew(Connection connection) throws SQLException {
-        if (!InsertStatement.isClustered(connection)) {
+        if (!ClusterMark.isClustered(connection)) {
             PlainSql.update(connection, PUT, JOINING, 1);
         }
         if (isJoining(connection)) {

@@ -16,12 +16,12 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
+import dev.corrosion.schema.ClusterMark;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
-import dev.corrosion.sql.binding.InsertStatement;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.subscription.Subscriptions;
@@ -214,7 +214,7 @@ public final class TableExchange {
      * @throws SchemaException if it is refused
      */
     public Admission requireAdmission(ProposedSchema schema, boolean allowDestructive) {
-        ClusterTables cluster = context.database().read(InsertStatement::isClustered) ? known : ClusterTables.NONE;
+        ClusterTables cluster = context.database().read(ClusterMark::isClustered) ? known : ClusterTables.NONE;
         Admission admission = new Admission(
                 schema, cluster, List.of(), context.database().read(schema::doubtfulConstraints), allowDestructive);
         if (!admission.isCertain(cluster)) {

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
+import dev.corrosion.crdt.replica.KeyClock;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -54,6 +55,7 @@ final class VersionFetcher {
     private final EventLoop loop;
     private final Transport transport;
     private final Ledger ledger;
+    private final KeyClock keys;
     private final NodeCounters counters;
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
@@ -72,6 +74,7 @@ final class VersionFetcher {
         this.loop = context.loop();
         this.transport = context.transport();
         this.ledger = context.ledger();
+        this.keys = context.replica().keys();
         this.counters = context.counters();
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
@@ -146,6 +149,7 @@ final class VersionFetcher {
         }
 
         private CompletableFuture<Void> take(Changes changes) {
+            keys.received(changes.keyTick());
             Changes admitted = guard.admitted(Objects.requireNonNull(answering), changes);
             List<VersionPart> left = admitted == null ? List.of() : admitted.parts();
             if (left.size() < changes.parts().size()) {

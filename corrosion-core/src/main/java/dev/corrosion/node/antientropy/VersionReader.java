@@ -163,7 +163,7 @@ final class VersionReader {
         allBytes += bytes;
         List<Message> messages = new ArrayList<>();
         if (!parts.isEmpty()) {
-            messages.add(new Changes(parts));
+            messages.add(new Changes(parts, replica.keys().last()));
         }
         messages.addAll(empty.messages());
         return messages;

@@ -352,6 +352,9 @@ public final class Membership implements MemberView {
         updateSoftware(from, message);
         flush();
         listeners.forEach(listener -> listener.heard(from.actorId()));
+        if (event instanceof SwimEvent.ViewReceived) {
+            listeners.forEach(Listener::viewReceived);
+        }
     }
 
     /** Tells a present member the other runs under its actor ID at once; returns whether it is present. On the event loop. */

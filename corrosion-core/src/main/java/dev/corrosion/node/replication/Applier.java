@@ -196,6 +196,7 @@ public final class Applier {
             saver.accept(connection, transaction.replaced);
         }
         transaction.update.store(connection);
+        replica.keys().store(connection);
         listener.committing(transaction.commit);
         return outcome;
     }

@@ -5,6 +5,7 @@ import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.broadcast.BroadcastEffect;
 import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
+import dev.corrosion.crdt.replica.KeyClock;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.Horizon;
@@ -50,6 +51,7 @@ public final class Broadcaster {
     private final Transport transport;
     private final ApplyQueue queue;
     private final NodeCounters counters;
+    private final KeyClock keys;
 
     private final Broadcast broadcast;
     private final WriteGuard guard;
@@ -87,6 +89,7 @@ public final class Broadcaster {
         this.transport = context.transport();
         this.queue = queue;
         this.counters = context.counters();
+        this.keys = context.replica().keys();
 
         this.guard = guard;
         this.mergeable = mergeable;
@@ -144,8 +147,9 @@ public final class Broadcaster {
 
     @SuppressWarnings("FutureReturnValueIgnored") // either outcome makes room
     private void received(Peer from, Message message, CompletableFuture<Void> room) {
-        if (message instanceof Changes) {
+        if (message instanceof Changes changes) {
             counters.framesOfChanges.increment();
+            keys.received(changes.keyTick());
         }
         Message admitted = message instanceof Changes changes ? admitted(from, changes) : message;
         if (admitted == null) {
@@ -238,7 +242,10 @@ public final class Broadcaster {
         }
         for (BroadcastEffect effect : broadcast.on(event, loop.now())) {
             if (effect instanceof BroadcastEffect.Send send && guard.mayBroadcast()) {
-                Payload frame = Wire.payload(send.message());
+                Payload frame = Wire.payload(
+                        send.message() instanceof Changes changes
+                                ? new Changes(changes.parts(), keys.last())
+                                : send.message());
                 send.to().forEach(address -> transport.sendFrame(address, frame));
             } else if (effect instanceof BroadcastEffect.Deliver deliver) {
                 applying = queue.submit(new ReceivedVersions(deliver.from(), deliver.message(), null))

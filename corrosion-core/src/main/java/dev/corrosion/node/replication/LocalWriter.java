@@ -477,6 +477,7 @@ public final class LocalWriter implements RunningTransaction {
             replica.foreignKeys().beginTransaction();
             List<Executed> executed = body.run(connection);
             checkDeferredKeys();
+            replica.keys().store(connection);
             LocalTransaction transaction = replica.recorder().finish();
             check.accept(transaction.tables());
             guard.requireOwn(transaction.tables());

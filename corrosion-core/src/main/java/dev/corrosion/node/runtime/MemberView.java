@@ -29,6 +29,9 @@ public interface MemberView {
 
         /** A member has sent a message of membership. */
         default void heard(ActorId member) {}
+
+        /** A member has answered with its view, and the changes that follow from it have been reported. */
+        default void viewReceived() {}
     }
 
     /** Returns all members except this node, including those that are down or have left. */

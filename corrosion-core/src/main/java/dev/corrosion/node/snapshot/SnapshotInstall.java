@@ -155,6 +155,8 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     private boolean adopt(Connection connection, Connection offline) throws SQLException {
         Replica prepared = copy.replica();
         prepared.own().advanceTo(offline, replica.own().version());
+        prepared.keys().used(replica.keys().last());
+        prepared.keys().store(offline);
         new KeptTables(offline, prepared.schema(), context.options().application())
                 .learn(ClusterTables.read(connection).all());
         MemberStore.createTable(offline);

@@ -452,27 +452,18 @@ class SeparateWriteTests extends TransactionFixture {
                 .isEqualTo("0101");
     }
 
-    /** A node without peers counts its keys from 1, so the separate write takes the key of the transaction's row. */
     @Test
-    void aCountedKeyMayChangeOnlyIfTheMethodHasNotReadIt() {
-        Statement joined = Statement.of("INSERT INTO numbered (text) VALUES ('joined')");
-        Statement separate = Statement.of("INSERT INTO numbered (text) VALUES ('separate')");
-        committed(() -> {
-            template.execute(joined).block();
-            node.write(separate);
+    void aGeneratedKeyStaysBesideASeparateInsert() {
+        Long key = transaction.execute(status -> {
+            Long seen = template.returning(Long.class, Statement.of("INSERT INTO numbered (text) VALUES ('joined') RETURNING id"))
+                    .blockLast();
+            write(Way.REQUIRES_NEW, Statement.of("INSERT INTO numbered (text) VALUES ('separate')"));
+            return seen;
         });
 
-        assertThatThrownBy(() -> committed(() -> {
-                    template.execute(joined).block();
-                    template.queryOne(Long.class, "SELECT max(id) FROM numbered")
-                            .block();
-                    write(Way.REQUIRES_NEW, separate);
-                }))
-                .isInstanceOf(ConcurrencyFailureException.class);
-
-        assertThat(template.query(String.class, "SELECT text FROM numbered ORDER BY id")
+        assertThat(template.query(String.class, "SELECT text FROM numbered WHERE id >= ? ORDER BY id", key)
                         .toIterable())
-                .containsExactly("separate", "joined", "separate");
+                .containsExactly("joined", "separate");
     }
 
     @Test

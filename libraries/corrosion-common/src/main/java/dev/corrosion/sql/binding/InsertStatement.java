@@ -16,30 +16,21 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * INSERT or REPLACE statement, and the ids that its rows get if it specifies none.
  *
- * <p>SQLite assigns the largest id in the table plus one, so rows inserted on two nodes would be merged into one. A
- * node in a cluster therefore assigns a random id of 53 bits, which is unique among nodes and exact in JavaScript.
+ * <p>SQLite assigns the largest id in the table plus one, so rows inserted on two nodes would be merged into one. The
+ * statement therefore gets its ids from the generator of the node.
  */
 public final class InsertStatement {
 
-    /** Name of the entry in {@code __corrosion_meta} that exists once the node has been configured with peers. */
-    private static final String CLUSTERED = "clustered";
+    /** Name of the SQL function that returns a new id. The writer connection of a node provides it. */
+    public static final String NEW_ID_FUNCTION = "corrosion_new_id";
 
-    private static final String IS_CLUSTERED = "EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = '" + CLUSTERED
-            + "') OR (SELECT count(*) FROM __corrosion_actor) > 1";
-
-    private static final String HAS_MEMBERS = "(SELECT count(*) FROM __corrosion_member) > 1";
-
-    /**
-     * SQL expression for a new id: NULL, for which SQLite assigns the next one, on a node that never had or expected
-     * peers.
-     */
-    private static final String NEW_ID =
-            "iif(" + IS_CLUSTERED + " OR " + HAS_MEMBERS + ", random() & 9007199254740991, NULL)";
+    private static final String NEW_ID = NEW_ID_FUNCTION + "()";
 
     private final ParsedSql sql;
     private final Write.Insert insert;
@@ -78,25 +69,6 @@ public final class InsertStatement {
             }
         }
         return null;
-    }
-
-    /** Records that this node is part of a cluster, or is meant to be. */
-    public static void markClustered(Connection connection) throws SQLException {
-        PlainSql.update(
-                connection,
-                "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING",
-                CLUSTERED);
-    }
-
-    /** Returns whether the node of this database, which may be empty, has had or expected peers. */
-    public static boolean isClustered(Connection connection) throws SQLException {
-        String exists = "count(*) FROM sqlite_schema WHERE name = ";
-        return (holds(connection, exists + "'__corrosion_meta'") && holds(connection, IS_CLUSTERED))
-                || (holds(connection, exists + "'__corrosion_member'") && holds(connection, HAS_MEMBERS));
-    }
-
-    private static boolean holds(Connection connection, String condition) throws SQLException {
-        return PlainSql.number(connection, "SELECT " + condition) != 0;
     }
 
     static List<Column> columns(Connection connection, String table) throws SQLException {
@@ -150,7 +122,7 @@ public final class InsertStatement {
                         .map(Column::name)
                         .toList()
                 : insert.columns();
-        if (id == null || names.stream().anyMatch(InsertStatement::isRowid)) {
+        if (id == null) {
             return sql.text();
         }
         String head = sql.text().substring(0, insert.target().span().end());
@@ -161,7 +133,9 @@ public final class InsertStatement {
                     .substring(tokens.get(Nesting.find(tokens, 0, "VALUES")).end());
             return head + " (" + SqlNames.quote(id) + ") VALUES (" + NEW_ID + ")" + rest;
         }
-        int position = names.stream().map(SqlNames::lower).toList().indexOf(SqlNames.lower(id));
+        int position = IntStream.range(0, names.size())
+                .filter(i -> SqlNames.same(names.get(i), id) || isRowid(names.get(i)))
+                .reduce(-1, Math::max);
         String listed = names.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
         String columnList = " (" + listed + (position < 0 ? ", " + SqlNames.quote(id) : "") + ") ";
         String rest = " " + sql.text().substring(rows.span().end());
@@ -173,7 +147,7 @@ public final class InsertStatement {
             return head + columnList + "SELECT *, " + NEW_ID + " FROM (" + query + ") WHERE true" + rest;
         }
         String selected = names.stream()
-                .map(name -> SqlNames.same(name, id)
+                .map(name -> name.equals(names.get(position))
                         ? "coalesce(" + SqlNames.quote(name) + ", " + NEW_ID + ")"
                         : SqlNames.quote(name))
                 .collect(Collectors.joining(", "));
@@ -181,8 +155,9 @@ public final class InsertStatement {
                 + " FROM corrosion_new_rows WHERE true" + rest;
     }
 
-    private static boolean isRowid(String name) {
-        return List.of("rowid", "oid", "_rowid_").contains(SqlNames.lower(name));
+    /** These names stand for the id, unless the table has a column of that name. */
+    private boolean isRowid(String name) {
+        return List.of("rowid", "oid", "_rowid_").contains(SqlNames.lower(name)) && column(name) == null;
     }
 
     /**
