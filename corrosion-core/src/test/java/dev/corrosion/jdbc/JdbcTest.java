@@ -177,7 +177,8 @@ class JdbcTest {
     }
 
     private long idOf(String title) throws SQLException {
-        return Long.parseLong(query(connection, "SELECT id FROM numbered WHERE title = '" + title + "'").get(0));
+        return Long.parseLong(query(connection, "SELECT id FROM numbered WHERE title = '" + title + "'")
+                .get(0));
     }
 
     private static List<Long> keys(Statement statement) throws SQLException {

@@ -131,9 +131,11 @@ class JooqTests {
                     .returningResult(key)
                     .fetchOne(key);
 
-            assertThat(generated.apply(jooq)).isEqualTo(1);
-            assertThat(generated.apply(DSL.using(jooq.configuration().connectionProvider(), SQLDialect.SQLITE)))
-                    .isEqualTo(2);
+            Long first = generated.apply(jooq);
+            Long second = generated.apply(DSL.using(jooq.configuration().connectionProvider(), SQLDialect.SQLITE));
+
+            assertThat(jooq.select(key).from(table(name("marker"))).orderBy(key).fetch(key))
+                    .containsExactly(first, second);
             assertThat(jooq.insertInto(TOKENS, ID)
                             .values("a")
                             .values("b")

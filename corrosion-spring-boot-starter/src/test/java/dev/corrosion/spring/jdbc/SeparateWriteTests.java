@@ -455,7 +455,8 @@ class SeparateWriteTests extends TransactionFixture {
     @Test
     void aGeneratedKeyStaysBesideASeparateInsert() {
         Long key = transaction.execute(status -> {
-            Long seen = template.returning(Long.class, Statement.of("INSERT INTO numbered (text) VALUES ('joined') RETURNING id"))
+            Long seen = template.returning(
+                            Long.class, Statement.of("INSERT INTO numbered (text) VALUES ('joined') RETURNING id"))
                     .blockLast();
             write(Way.REQUIRES_NEW, Statement.of("INSERT INTO numbered (text) VALUES ('separate')"));
             return seen;
