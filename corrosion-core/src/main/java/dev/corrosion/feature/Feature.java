@@ -88,8 +88,11 @@ public record Feature(int number) {
     /** Adds to changes the last tick of their sender's generated keys. */
     public static final Feature KEY_CLOCK = new Feature(23);
 
+    /** Adds no message. The node adds up increments, and lets the later of two inserts win. */
+    public static final Feature INCREMENTS = new Feature(24);
+
     /** Features that this release supports. */
-    public static final Set<Feature> SUPPORTED = upTo(23);
+    public static final Set<Feature> SUPPORTED = upTo(24);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -125,8 +125,9 @@ public final class IncompleteRows {
             return life(ParkedChanges.ofRow(statements, name, row.get(0).pk())) < life(row);
         }
         // Changes of all columns need no insert, unless other nodes have more columns.
-        return (!missing(table.clock().table().wireColumns(), row).isEmpty() || ParkedChanges.exist(statements, name))
-                && creates(table, row);
+        return creates(table, row)
+                && (!missing(table.clock().table().wireColumns(), row).isEmpty()
+                        || ParkedChanges.existBesideShares(statements, name));
     }
 
     /** Admits changes read from another database, which knows which of their rows are whole. */

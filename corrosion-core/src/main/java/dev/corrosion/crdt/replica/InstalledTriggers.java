@@ -18,7 +18,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +64,10 @@ final class InstalledTriggers {
             if (!kept.contains(table.name())) {
                 long birth = Tombstones.birth(connection, table.name());
                 String actions = afterDelete.getOrDefault(table.name(), "");
-                add(recording, table, Triggers.of(table, self, birth, typeless(connection, table), actions));
+                add(
+                        recording,
+                        table,
+                        Triggers.of(table, self, birth, TableReader.columns(connection, table.name()), actions));
             }
         }
         for (ForeignKeyRule rule : rules) {
@@ -144,12 +146,5 @@ final class InstalledTriggers {
         }
         // After the RESET, which would make SQLite forget that a rollback must read the schema again.
         PlainSql.execute(connection, "PRAGMA " + database + ".schema_version = " + (version + 1));
-    }
-
-    private static Set<String> typeless(Connection connection, ReplicatedTable table) throws SQLException {
-        return TableReader.columns(connection, table.name()).stream()
-                .filter(column -> column.affinity().equals("BLOB"))
-                .map(TableReader.Column::name)
-                .collect(Collectors.toSet());
     }
 }

@@ -6,7 +6,9 @@ import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.IncrementNotes;
 import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.UserSql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,6 +52,7 @@ final class LocalWrites {
     private final ReplicatedTables catalog;
     private final HiddenRows hidden;
     private final Set<Long> tables = new HashSet<>();
+    private final Set<Integer> justIncremented = new HashSet<>();
     private @Nullable SQLiteConnection limits;
     private boolean active;
     private boolean merging;
@@ -57,6 +60,7 @@ final class LocalWrites {
     private boolean hasMoved;
     private boolean hasOverwritten;
     private boolean hasDeleted;
+    private boolean hasIncremented;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -76,12 +80,15 @@ final class LocalWrites {
         int perStatement = Function.FLAG_DETERMINISTIC;
         Function.create(connection, Triggers.RECORDING, new Call(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
         Function.create(connection, Triggers.RECORDING, new Call(f -> f.number(recording(f))), 3, 0);
-        Function.create(connection, Triggers.LOCAL, new Call(f -> f.number(recording())), 0, 0);
+        IncrementNotes notes = UserSql.increments(connection);
+        Function.create(connection, Triggers.LOCAL, new Call(f -> f.number(beginRow(notes))), 0, 0);
+        Function.create(connection, Triggers.ADDING, new Call(f -> f.number(notes.isEmpty() ? 0 : 1)), 0, 0);
         Function.create(connection, Triggers.WRITTEN, new Call(f -> f.number(written(f))), 2, 0);
         Function.create(connection, Triggers.VERSION, new Call(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, new Call(f -> f.number(micros)), 0, perStatement);
         Function.create(connection, Triggers.REPLACED, new Call(this::replaced), -1, 0);
         Function.create(connection, Triggers.MOVED, new Call(this::moved), -1, Function.FLAG_DETERMINISTIC);
+        Function.create(connection, Triggers.PACKED, new Call(f -> f.blob(PackedKey.pack(f.values()))), -1, 0);
         Function.create(connection, BACKDATE, new Call(this::backdate), 0, 0);
         Function.create(connection, Triggers.TS, new Call(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, new Call(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
@@ -102,6 +109,7 @@ final class LocalWrites {
         this.hasMoved = false;
         this.hasOverwritten = false;
         this.hasDeleted = false;
+        this.hasIncremented = false;
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
@@ -190,6 +198,37 @@ final class LocalWrites {
     /** Returns whether a row was deleted, replaced or given another key. */
     boolean hasDeleted() {
         return hasDeleted;
+    }
+
+    boolean hasIncremented() {
+        return hasIncremented;
+    }
+
+    /** Returns the numbers of the columns whose increments are already recorded for the row of the running trigger. */
+    Set<Integer> justIncremented() {
+        return justIncremented;
+    }
+
+    /** Returns the first of the two seqs of an increment. */
+    long increment(long table) throws SQLException {
+        hasIncremented = true;
+        hasOverwritten = true;
+        return nextSeq(table, 2);
+    }
+
+    String timestamp() {
+        return ts.text();
+    }
+
+    long micros() {
+        return micros;
+    }
+
+    private long beginRow(IncrementNotes notes) throws SQLException {
+        if (!justIncremented.isEmpty()) {
+            justIncremented.clear();
+        }
+        return recording() == 0 ? 0 : notes.isEmpty() ? 1 : Triggers.WITH_INCREMENTS;
     }
 
     private void moved(Call key) throws SQLException {

@@ -1,10 +1,13 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -18,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /** A single merge. Applies the changes in order, and consecutive changes of the same row together. */
 final class Merger {
 
+    private final MergeContext context;
     private final PreparedStatements statements;
     private final ReplicatedTables catalog;
     private final ActorId self;
     private final long ownVersion;
     private final Actors actors;
-    private final HiddenRows hidden;
     private final List<TouchedRow> touched = new ArrayList<>();
     private final List<Boolean> impact = new ArrayList<>();
     private final List<Change> ofUnknownColumns = new ArrayList<>();
@@ -39,26 +42,15 @@ final class Merger {
     private @Nullable RowMerge row;
     private @Nullable Change first;
 
-    /**
-     * @param ownVersion last version of this actor in the running transaction
-     * @param whole whether the changes are complete versions: then those of unknown tables and columns are stored (A2),
-     *     rows that do not fit are hidden (M16), and a row that exists again keeps nothing of its earlier life (D9)
-     */
-    Merger(
-            PreparedStatements statements,
-            ReplicatedTables catalog,
-            Actors actors,
-            HiddenRows hidden,
-            ActorId self,
-            long ownVersion,
-            boolean whole) {
-        this.statements = statements;
+    /** @param ownVersion last version of this actor in the running transaction */
+    Merger(MergeContext context, ReplicatedTables catalog, ActorId self, long ownVersion) {
+        this.context = context;
+        this.statements = context.statements();
         this.catalog = catalog;
         this.self = self;
         this.ownVersion = ownVersion;
-        this.actors = actors;
-        this.hidden = hidden;
-        this.whole = whole;
+        this.actors = context.actors();
+        this.whole = context.whole();
     }
 
     MergeResult merge(List<Change> changes) throws SQLException {
@@ -102,12 +94,20 @@ final class Merger {
         }
         try {
             if (whole && hasOtherKey(change)) {
-                impact.add(hidden.keepWithOtherKey(change));
+                impact.add(context.hidden().keepWithOtherKey(change));
                 return;
             }
             if (whole && isUnknown(change)) {
                 impact.add(ParkedChanges.keep(statements, actors, change));
-                if (catalog.writable(statements, change.table()) != null) {
+                boolean isShare = Share.isShare(change.cid());
+                if (isShare) {
+                    context.sums()
+                            .changed(new CellName(
+                                    change.table(), new RowKey(change.pk()), Share.columnOf(change.cid())));
+                }
+                if (isShare && row != null && isOfCurrentRow(change)) {
+                    row.imply(change); // its cell has preceded it, so the row need not be read again
+                } else if (catalog.writable(statements, change.table()) != null) {
                     ofUnknownColumns.add(change);
                 }
                 return;
@@ -156,7 +156,7 @@ final class Merger {
             boolean isNew = change.cl() == 1 && change.colVersion() == 1; // unless two nodes inserted the same row
             clock = new RowClock(statements, table.clock(), key, !isNew);
         }
-        row = new RowMerge(statements, actors, hidden, table, change.pk(), key, whole, clock);
+        row = new RowMerge(context, table, change.pk(), key, clock);
         first = change;
         return row;
     }

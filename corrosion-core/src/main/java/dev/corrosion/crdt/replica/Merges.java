@@ -5,10 +5,12 @@ import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowState;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Writes what other nodes have written into the tables. On the writer thread. */
 public final class Merges {
@@ -19,6 +21,8 @@ public final class Merges {
     private final Versions versions;
     private final OwnActor own;
     private final HiddenRows hidden;
+    private final Sums sums;
+    private final DisputedCells disputed = new DisputedCells();
 
     Merges(
             WriterConnection writer,
@@ -33,6 +37,7 @@ public final class Merges {
         this.versions = versions;
         this.own = own;
         this.hidden = hidden;
+        this.sums = new Sums(writer, catalog, own);
     }
 
     /**
@@ -82,6 +87,25 @@ public final class Merges {
      */
     public MergeResult applyVersions(Connection connection, List<Change> changes) throws SQLException {
         return apply(writer.statements(connection), changes, true, versions.last());
+    }
+
+    /** Like {@link #applyVersions}, but the caller must {@link #applySums} before anything else reads or writes the tables. */
+    public MergeResult applyWithoutSums(Connection connection, List<Change> changes) throws SQLException {
+        MergeResult result = mergeChanges(writer.statements(connection), changes, true, versions.last());
+        return sums.isFull() ? withSums(result) : result;
+    }
+
+    /** Adds up the cells that have got increments, and returns the rows that this has changed. */
+    public List<TouchedRow> applySums() throws SQLException {
+        List<Change> changes = sums.take();
+        return changes.isEmpty()
+                ? List.of()
+                : mergeChanges(writer.statements(), changes, true, Long.MAX_VALUE)
+                        .rows();
+    }
+
+    public DisputedCells disputed() {
+        return disputed;
     }
 
     /**
@@ -193,9 +217,27 @@ public final class Merges {
 
     private MergeResult apply(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
             throws SQLException {
+        return withSums(mergeChanges(prepared, changes, whole, ownVersion));
+    }
+
+    private MergeResult withSums(MergeResult result) throws SQLException {
+        List<TouchedRow> summed = applySums();
+        return summed.isEmpty()
+                ? result
+                : new MergeResult(
+                        result.impact(),
+                        Stream.concat(result.rows().stream(), summed.stream()).toList());
+    }
+
+    private MergeResult mergeChanges(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
+            throws SQLException {
         local.merging(true);
         try {
-            Merger merger = new Merger(prepared, catalog, writer.actors(), hidden, own.id(), ownVersion, whole);
+            Merger merger = new Merger(
+                    new MergeContext(prepared, writer.actors(), hidden, sums, disputed, whole),
+                    catalog,
+                    own.id(),
+                    ownVersion);
             MergeResult result = merger.merge(changes);
             if (merger.hasReplacedOwn()) {
                 own.noteVersion();

@@ -1,9 +1,11 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -11,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of tables and columns that this database does not have, because other nodes have another schema. They are
@@ -42,12 +45,26 @@ final class ParkedChanges {
         if (isBuried(statements, change)) {
             return false;
         }
-        String cell = SELECT + " WHERE tbl = ? AND pk = ? AND cid = ?";
-        try (ResultSet row = statements.query(cell, change.table(), change.pk(), change.cid())) {
-            if (row.next() && !wins(change, read(row))) {
-                return false;
-            }
+        Change kept = find(statements, CellName.of(change));
+        if (kept != null && !wins(change, kept)) {
+            return false;
         }
+        put(statements, actors.number(change.site()), change);
+        if (change.isSentinel()) {
+            dropRow(statements, change.table(), change.pk(), change.cl() - 1);
+        }
+        return true;
+    }
+
+    static @Nullable Change find(PreparedStatements statements, CellName cell) throws SQLException {
+        String select = SELECT + " WHERE tbl = ? AND pk = ? AND cid = ?";
+        try (ResultSet row = statements.query(select, cell.table(), cell.key().packed(), cell.column())) {
+            return row.next() ? read(row) : null;
+        }
+    }
+
+    /** Stores a change in place of that of its cell. The actor is the number of its author. */
+    static void put(PreparedStatements statements, long actor, Change change) throws SQLException {
         PreparedStatement put = statements.get(
                 "INSERT OR REPLACE INTO " + TABLE + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
         put.setString(1, change.table());
@@ -56,15 +73,11 @@ final class ParkedChanges {
         SqlValues.bind(put, 4, change.val());
         put.setLong(5, change.colVersion());
         put.setLong(6, change.dbVersion());
-        put.setLong(7, actors.number(change.site()));
+        put.setLong(7, actor);
         put.setLong(8, change.cl());
         put.setLong(9, change.seq());
         put.setString(10, change.ts());
         put.executeUpdate();
-        if (change.isSentinel()) {
-            dropRow(statements, change.table(), change.pk(), change.cl() - 1);
-        }
-        return true;
     }
 
     /** Returns whether a later life or the deletion of the row is stored. */
@@ -158,8 +171,18 @@ final class ParkedChanges {
         return statements.exists("SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table);
     }
 
+    /** Returns whether other changes than shares of this table are stored, which may take a scan of the shares. */
+    static boolean existBesideShares(PreparedStatements statements, String table) throws SQLException {
+        return statements.exists(
+                "SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND NOT " + Share.isShareSql("cid") + " LIMIT 1", table);
+    }
+
     static void remove(PreparedStatements statements, Change change) throws SQLException {
+        remove(statements, CellName.of(change));
+    }
+
+    static void remove(PreparedStatements statements, CellName cell) throws SQLException {
         String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = ?";
-        statements.update(delete, change.table(), change.pk(), change.cid());
+        statements.update(delete, cell.table(), cell.key().packed(), cell.column());
     }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.Row;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.PlainSql;
@@ -35,6 +36,9 @@ public final class ParkedValues {
         void accept(List<@Nullable Object> key, Map<String, @Nullable Object> values, boolean isInTable)
                 throws SQLException;
     }
+
+    /** The cell of a share has its value. */
+    private static final String NO_SHARE = " AND NOT " + Share.isShareSql("cid");
 
     private final Connection connection;
     private final String name;
@@ -72,12 +76,13 @@ public final class ParkedValues {
 
     /** Returns the wire names of the columns that have parked values. */
     public List<String> columns() throws SQLException {
-        String select = "SELECT DISTINCT cid FROM " + ParkedChanges.TABLE + " WHERE tbl = ? AND cid <> ? ORDER BY 1";
+        String select = "SELECT DISTINCT cid FROM " + ParkedChanges.TABLE + " WHERE tbl = ? AND cid <> ?" + NO_SHARE
+                + " ORDER BY 1";
         return PlainSql.list(connection, select, row -> row.getString(1), name, Change.SENTINEL);
     }
 
     public void forEachRow(Visitor visitor) throws SQLException {
-        String ofTable = " FROM " + ParkedChanges.TABLE + " WHERE tbl = ?";
+        String ofTable = " FROM " + ParkedChanges.TABLE + " WHERE tbl = ?" + NO_SHARE;
         try (PreparedStatements statements = new PreparedStatements(connection);
                 RowLookup lookup = new RowLookup(connection, table == null ? List.of() : List.of(table));
                 ResultSet keys = statements.query("SELECT DISTINCT pk" + ofTable + " ORDER BY pk", name)) {

@@ -114,6 +114,7 @@ public final class Recorder {
             // Not in the trigger, since an insert may continue the life of the row (W2).
             for (ReplicatedTable table : runningTables()) {
                 ParkedChanges.dropEarlierLives(writer.statements(), table, own.number(), local.version());
+                Shares.deleteReplaced(writer.statements(), table, own.number(), local.version());
             }
         }
         Set<String> tables = new HashSet<>();
@@ -133,9 +134,12 @@ public final class Recorder {
             touched.add(Objects.requireNonNull(catalog.writable(writer.statements(), table))
                     .changes());
         }
-        PreparedStatements parked = local.hasMoved() ? writer.statements() : null;
+        PreparedStatements parked = local.hasMoved() || local.hasIncremented() ? writer.statements() : null;
         try (VersionCursor cursor =
                 new VersionCursor(touched, parked, own.id(), own.number(), transaction.version(), 0)) {
+            if (local.hasIncremented()) {
+                cursor.nameInserts(); // an incrementing upsert may leave no other record of its insert
+            }
             ChangePage page = ChangeReader.page(cursor, maxBytes, true);
             if (page.changes().isEmpty()) {
                 own.noteVersion();

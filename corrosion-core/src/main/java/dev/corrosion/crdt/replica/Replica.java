@@ -31,6 +31,7 @@ public final class Replica implements ConnectionSetup {
     private final Versions versions = new Versions();
     private final KeyClock keys = new KeyClock();
     private final OwnActor own;
+    private final LocalIncrements increments;
     private final Recorder recorder;
     private final Merges merges;
     private final SchemaChanges schema;
@@ -58,6 +59,7 @@ public final class Replica implements ConnectionSetup {
 
     private Replica(Supplier<ActorId> newActor, boolean keepIdentity, boolean offline) {
         this.own = new OwnActor(writer, versions, newActor);
+        this.increments = new LocalIncrements(writer, catalog, local, own);
         this.recorder = new Recorder(writer, catalog, local, versions, own);
         this.merges = new Merges(writer, catalog, local, versions, own, hidden);
         this.schema = new SchemaChanges(writer, catalog, local, own, merges, hidden);
@@ -121,6 +123,7 @@ public final class Replica implements ConnectionSetup {
     public void configure(Connection connection) throws SQLException {
         writer.open(connection);
         local.register(connection);
+        increments.register(connection);
         foreignKeys.register(connection);
         keys.register(connection);
         InstalledTriggers.keepInMemory(connection);

@@ -299,7 +299,7 @@ final class RowClock {
             }
         }
         Stamp first = insert != null || cells.length == 0 ? insert : cells[0];
-        if (first == null) {
+        if (first == null || first.ts().hasBase()) { // the triggers look for increments among the records of cells
             return new Base(cl, 0, sentinel);
         }
         int n = 1;

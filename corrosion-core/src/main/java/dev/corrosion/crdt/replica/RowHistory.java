@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.SumBase;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,9 @@ public record RowHistory(long firstLength, @Nullable SiteStamp insert) {
 
     /** Returns the time in a timestamp, in milliseconds since 1970; 0 if it has none. */
     public static long millis(String ts) {
-        String time = ts.split("/", 2)[0];
-        return time.matches("[0-9]{1,18}") ? Long.parseLong(time) : 0;
+        int slash = ts.indexOf('/');
+        Long time = Timestamp.of(slash < 0 ? ts : ts.substring(0, slash)).number();
+        return time == null ? 0 : Math.max(0, time);
     }
 
     /** Returns how often a record with this timestamp has replaced one with the same causal length. */
@@ -44,7 +46,7 @@ public record RowHistory(long firstLength, @Nullable SiteStamp insert) {
     }
 
     private static @Nullable Matcher match(String ts) {
-        Matcher parts = ts.indexOf('/') < 0 ? null : TEXT.matcher(ts);
+        Matcher parts = ts.indexOf('/') < 0 ? null : TEXT.matcher(SumBase.removeFrom(ts));
         return parts != null && parts.matches() ? parts : null;
     }
 

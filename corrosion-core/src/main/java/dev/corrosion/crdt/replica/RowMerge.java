@@ -1,9 +1,11 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.sql.SqlValues;
@@ -12,6 +14,7 @@ import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The rules, in order: A change of an older life of the row is ignored. An even causal length deletes the row with
  * all its cells; of two tombstones with the same length, the one of the larger actor is kept. An odd causal length
- * above that of the row revives it; remaining cells then lose to any of the new life. A cell is won by the higher
- * column version, then the larger value, then the larger actor.
+ * above that of the row revives it; remaining cells then lose to any of the new life. {@link ConflictOrder} decides between two writes of a cell.
  *
  * <p>A row that the table refuses becomes one of the {@link HiddenRows}. Each later merge begins with its stored changes.
  */
 final class RowMerge {
 
+    private final MergeContext context;
     private final PreparedStatements statements;
     private final Actors actors;
     private final HiddenRows hidden;
@@ -70,24 +73,16 @@ final class RowMerge {
     /** Latest life of the row that has a cell in a key column of this table (rule A3). */
     private long lifeWithOtherKey;
 
-    /** @param whole see {@link Merger} */
-    RowMerge(
-            PreparedStatements statements,
-            Actors actors,
-            HiddenRows hidden,
-            UserTable table,
-            byte[] pk,
-            List<@Nullable Object> key,
-            boolean whole,
-            RowClock row)
+    RowMerge(MergeContext context, UserTable table, byte[] pk, List<@Nullable Object> key, RowClock row)
             throws SQLException {
-        this.whole = whole;
-        this.statements = statements;
-        this.actors = actors;
+        this.context = context;
+        this.whole = context.whole();
+        this.statements = context.statements();
+        this.actors = context.actors();
         this.table = table;
         this.clock = table.clock();
         this.key = key;
-        this.hidden = hidden;
+        this.hidden = context.hidden();
         this.pk = pk;
         this.row = row;
         this.existed = row.causalLength() % 2 == 1;
@@ -144,11 +139,26 @@ final class RowMerge {
         }
         values.put(table.names().local(change.cid()), change.val());
         Stamp record = stamp(change, change.colVersion());
+        noteSum(change, row.cell(id));
         row.cell(id, record);
         if (whole) {
             row.dropSentinelAfter(record);
         }
         return true;
+    }
+
+    /** Notes a winning change that replaces a base, or that is a sum which no writer has sent. */
+    private void noteSum(Change change, @Nullable Stamp replaced) {
+        SumBase base = SumBase.of(change.ts());
+        SumBase before = replaced == null || replaced.ts().number() != null
+                ? null
+                : SumBase.of(replaced.ts().text());
+        if (before != null && !before.equals(base)) {
+            context.sums().changed(CellName.of(change));
+        }
+        if (base != null && base.isCalculated(change.colVersion())) {
+            context.disputed().add(CellName.of(change), change.cl(), 0);
+        }
     }
 
     /** Makes the row of a cell exist, although the table cannot take the cell. That cell need not be of the insert. */
@@ -208,8 +218,13 @@ final class RowMerge {
         // Only a tie needs the stored value, which takes a query.
         SiteStamp record = new SiteStamp(
                 mine.colVersion(), writer, mine.version(), mine.seq(), mine.ts().text());
-        return ConflictOrder.beats(
-                change.stamp(), change.val(), record, tie ? stored(table.names().local(change.cid())) : null);
+        Object value = tie ? stored(table.names().local(change.cid())) : null;
+        SiteStamp stamp = change.stamp();
+        boolean wins = ConflictOrder.beats(stamp, change.val(), record, value);
+        if (wins != ConflictOrder.beatsByVersion(stamp, change.val(), record, value)) {
+            context.disputed().add(CellName.of(change), change.cl(), Math.max(change.colVersion(), mine.colVersion()));
+        }
+        return wins;
     }
 
     /** Returns the value in the table. The affinity of the column may have converted the written one. */
@@ -285,6 +300,9 @@ final class RowMerge {
         if (refusal != null && addPresentValues()) {
             refusal = upsert();
         }
+        if (refusal != null) {
+            refusal = upsertSums(refusal);
+        }
         if (refusal == null) {
             stored = null;
             create = false;
@@ -303,7 +321,11 @@ final class RowMerge {
     }
 
     private @Nullable String upsert() throws SQLException {
-        PreparedStatement sql = table.upsert(statements, key, values);
+        return refusalOf(table.upsert(statements, key, values));
+    }
+
+    /** Runs a write, and returns why the table refuses it, or null. */
+    private @Nullable String refusalOf(PreparedStatement sql) throws SQLException {
         try {
             touched |= sql.executeUpdate() > 0;
             return null;
@@ -313,6 +335,28 @@ final class RowMerge {
             }
             return SqlErrors.reason(e);
         }
+    }
+
+    /** N6: writes the row although the sum of an incremented cell breaks a CHECK. Returns why the table refuses it all the same, or null. */
+    private @Nullable String upsertSums(String refusal) throws SQLException {
+        List<String> others = new ArrayList<>();
+        for (String column : table.columns()) {
+            Stamp cell = row.cell(Objects.requireNonNull(clock.id(table.names().wire(column))));
+            if (cell == null || !cell.ts().hasBase()) {
+                others.add(column);
+            }
+        }
+        if (others.size() == table.columns().size()) {
+            return refusal;
+        }
+        String unchecked;
+        statements.update("PRAGMA ignore_check_constraints = ON");
+        try {
+            unchecked = upsert();
+        } finally {
+            statements.update("PRAGMA ignore_check_constraints = OFF");
+        }
+        return unchecked != null ? unchecked : refusalOf(statements.bound(table.check(others), key));
     }
 
     /** Adds the other values of the row in the table, and returns whether there are any. */

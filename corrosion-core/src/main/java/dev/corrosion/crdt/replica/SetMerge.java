@@ -141,12 +141,14 @@ public final class SetMerge {
         // columns, so that an update looks like an insert.
         if (Timestamp.of(sample.first().ts()).number() == null
                 || incomplete.mayExistIn(table)
-                || (sample.operation() == Operation.INSERT && ParkedChanges.exist(statements, table))
+                || (sample.operation() == Operation.INSERT && ParkedChanges.existBesideShares(statements, table))
                 || !RowSet.suits(alike)) {
             endSequence();
         } else {
             set = new RowSet(statements, alike, target);
-            endsParked = sample.operation() != Operation.UPDATE && ParkedChanges.exist(statements, table);
+            endsParked = sample.operation() != Operation.UPDATE
+                    && sample.operation() != Operation.INSERT
+                    && ParkedChanges.exist(statements, table);
             if (endsParked) {
                 alike.forEach(plain -> ending.add(plain.first()));
             }

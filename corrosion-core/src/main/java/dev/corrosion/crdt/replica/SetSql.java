@@ -83,9 +83,10 @@ final class SetSql {
         return remove("IS NULL", "r.cl = " + CL + " AND r.actor IS NOT NULL AND " + follows);
     }
 
+    /** No update follows a cell that may have shares, since only the merge of single rows drops these. */
     private String storedVersion(int id) {
-        return "(SELECT c.cv FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "+s.") + " AND c.col = " + id
-                + ")";
+        return "(SELECT iif(c.ts < '', c.cv, " + Long.MAX_VALUE + ") FROM " + clock.cells() + " c WHERE "
+                + clock.sameKeys("c.", "+s.") + " AND c.col = " + id + ")";
     }
 
     /**

@@ -11,7 +11,7 @@ import java.sql.SQLException;
  * @param actor number of the actor of the last write
  * @param version version of that actor
  * @param seq position in that version
- * @param ts time of the write; no value depends on it
+ * @param ts time of the write, which decides between inserts (W6)
  */
 record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) {
 
@@ -53,8 +53,8 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
         if (actor == other.actor) {
             return version == other.version ? seq < other.seq : version < other.version;
         }
-        Long time = ts.number();
-        Long otherTime = other.ts.number();
+        Long time = ts.time();
+        Long otherTime = other.ts.time();
         return time != null && otherTime != null && time < otherTime;
     }
 }

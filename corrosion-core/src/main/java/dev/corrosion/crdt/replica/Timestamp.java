@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.sql.SqlValues;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 record Timestamp(@Nullable Long number, @Nullable String other) {
 
     static Timestamp of(String text) {
+        if (text.indexOf('/') >= 0) {
+            return new Timestamp(null, text); // frequent, and faster than the exception
+        }
         try {
             long number = Long.parseLong(text);
             return Long.toString(number).equals(text) ? new Timestamp(number, null) : new Timestamp(null, text);
@@ -28,6 +32,16 @@ record Timestamp(@Nullable Long number, @Nullable String other) {
         return SqlValues.read(rows, column) instanceof Long number
                 ? new Timestamp(number, null)
                 : of(rows.getString(column));
+    }
+
+    /** Returns the number without the base of an increment; null if it has a history, or is another text. */
+    @Nullable Long time() {
+        return other == null ? number : of(SumBase.removeFrom(other)).number();
+    }
+
+    /** Returns whether the last write of its cell was an increment. */
+    boolean hasBase() {
+        return other != null && SumBase.of(other) != null;
     }
 
     String text() {

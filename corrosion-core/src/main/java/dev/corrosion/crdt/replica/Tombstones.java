@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.ScanPosition;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.TombstoneBatch;
 import dev.corrosion.ledger.ExpiredEntries;
 import dev.corrosion.ledger.Heads;
@@ -292,12 +293,13 @@ public final class Tombstones {
             statements.update("DELETE FROM " + clock.cells() + " AS c WHERE col = " + ClockTables.SENTINEL
                     + " AND EXISTS (SELECT 1 FROM " + clock.rows() + " r WHERE " + clock.sameKeys("r.", "c.") + " AND "
                     + lifted + ")");
-            statements.update(
-                    "UPDATE " + clock.cells() + " AS c SET " + stamp + "r.ts, seq = r.seq - (r.n > 0) + 1 + c.col FROM "
-                            + clock.rows() + " r WHERE " + clock.sameKeys("r.", "c.") + " AND " + lifted);
+            statements.update("UPDATE " + clock.cells() + " AS c SET " + stamp + "r.ts || " + SumBase.sql("c.ts")
+                    + ", seq = r.seq - (r.n > 0) + 1 + c.col FROM " + clock.rows() + " r WHERE "
+                    + clock.sameKeys("r.", "c.") + " AND " + lifted);
             // The cells of columns that the table lacks (A2), if they are of the life that the history names.
             statements.update(
-                    "UPDATE " + ParkedChanges.TABLE + " AS p SET cl = r.cl, " + stamp + "r.ts, seq = " + seqs
+                    "UPDATE " + ParkedChanges.TABLE + " AS p SET cl = r.cl, " + stamp + "r.ts || " + SumBase.sql("p.ts")
+                            + ", seq = " + seqs
                             + "1) FROM "
                             + clock.rows() + " r WHERE p.tbl = ? AND p.pk = " + Triggers.MOVED + "(" + clock.keys("r.")
                             + ") AND "

@@ -5,7 +5,9 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.Sql;
+import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqliteMessages;
 import java.util.ArrayList;
@@ -38,8 +40,14 @@ final class Triggers {
      */
     static final String RECORDING = InternalTables.PREFIX + "recording";
 
-    /** Like {@link #RECORDING}, but checks and notes nothing. */
+    /** Like {@link #RECORDING}, but checks and notes nothing. It returns 0, 1 or {@link #WITH_INCREMENTS}. */
     static final String LOCAL = InternalTables.PREFIX + "local";
+
+    /** The running statement has calculated increments, see {@link LocalIncrements}. */
+    static final int WITH_INCREMENTS = 2;
+
+    /** SQL function that returns whether the running statement has calculated increments. */
+    static final String ADDING = InternalTables.PREFIX + "adding";
 
     /**
      * Like {@link #SEQ}, and checks a text like {@link #RECORDING}. Each argument costs a call from Java into SQLite, so the
@@ -67,6 +75,9 @@ final class Triggers {
     /** SQL function that notes that a row is moved, and packs its old or new key, which the arguments are. */
     static final String MOVED = InternalTables.PREFIX + "moved";
 
+    /** SQL function that packs a key, which the arguments are. */
+    static final String PACKED = InternalTables.PREFIX + "packed";
+
     /** Terms of a compound SELECT, each of which takes native stack. */
     private static final int MAX_TERMS = 16;
 
@@ -78,10 +89,18 @@ final class Triggers {
     private final long self;
     private final long birth;
     private final Set<String> typeless;
+    private final boolean hasNumbers;
     private final boolean timed;
 
-    private Triggers(ReplicatedTable table, long self, long birth, Set<String> typeless) {
-        this.typeless = typeless;
+    private Triggers(ReplicatedTable table, long self, long birth, List<TableReader.Column> columns) {
+        this.typeless = columns.stream()
+                .filter(column -> column.affinity().equals("BLOB"))
+                .map(TableReader.Column::name)
+                .collect(Collectors.toSet());
+        this.hasNumbers = columns.stream()
+                .filter(column -> table.columns().contains(column.name()))
+                .anyMatch(column ->
+                        column.affinity().equals("INTEGER") || column.affinity().equals("NUMERIC"));
         this.table = table;
         this.clock = new ClockTables(table);
         this.self = self;
@@ -94,14 +113,13 @@ final class Triggers {
      *
      * @param self number of this database among the actors
      * @param birth initial causal length of an unknown key, see {@link Tombstones#birth}
-     * @param typeless columns with the affinity BLOB
      * @param afterDelete statements that run when a deletion is recorded, and before the user's AFTER triggers
      */
     static Map<String, String> of(
-            ReplicatedTable table, long self, long birth, Set<String> typeless, String afterDelete) {
-        Triggers triggers = new Triggers(table, self, birth, typeless);
+            ReplicatedTable table, long self, long birth, List<TableReader.Column> columns, String afterDelete) {
+        Triggers triggers = new Triggers(table, self, birth, columns);
         Map<String, String> all = new LinkedHashMap<>();
-        triggers.add(all, "insert", "AFTER INSERT", LOCAL + "()", triggers.onInsert());
+        triggers.add(all, "insert", "AFTER INSERT", LOCAL + "()", triggers.onInsert() + triggers.insertedIncrements());
         triggers.add(all, "delete", "AFTER DELETE", LOCAL + "()", triggers.onDelete() + afterDelete);
         if (triggers.timed) {
             triggers.addColumns(all);
@@ -110,7 +128,7 @@ final class Triggers {
                     all,
                     "update",
                     "AFTER UPDATE OF " + Sql.names(table.columns()),
-                    triggers.stays(),
+                    triggers.isAssigned(String.valueOf(LocalIncrements.ALL_COLUMNS)),
                     triggers.changedCells());
         }
         triggers.add(
@@ -145,7 +163,7 @@ final class Triggers {
 
     /** Returns the trigger that only a table with hidden rows has, since it slows down each insert. */
     static Map<String, String> ofHiddenRows(ReplicatedTable table) {
-        Triggers triggers = new Triggers(table, 0, 1, Set.of());
+        Triggers triggers = new Triggers(table, 0, 1, List.of());
         Map<String, String> all = new LinkedHashMap<>();
         triggers.add(
                 all, "hidden", "BEFORE INSERT", triggers.isHidden() + " AND " + LOCAL + "()", triggers.onHiddenKey());
@@ -161,14 +179,27 @@ final class Triggers {
                     all,
                     "set_" + id,
                     "AFTER UPDATE OF " + quote(column),
-                    stays(),
+                    isAssigned(id),
                     insertCell() + "VALUES (" + changedCell(id, WrittenText.sql("NEW.", List.of(column))) + ")"
                             + countOnConflict());
         }
     }
 
-    private String stays() {
-        return "NOT (" + moved() + ") AND " + LOCAL + "()";
+    /** Returns the condition of an update that keeps its key. It records the increments, so that other updates make no call for them. */
+    private String isAssigned(String column) {
+        return "NOT (" + moved() + ") AND CASE " + LOCAL + "() WHEN 1 THEN 1 WHEN " + WITH_INCREMENTS + " THEN "
+                + ofIncrements(LocalIncrements.UPDATED, column, key("NEW")) + " END";
+    }
+
+    private String insertedIncrements() {
+        String all = String.valueOf(LocalIncrements.ALL_COLUMNS);
+        return hasNumbers
+                ? "SELECT " + ofIncrements(LocalIncrements.INSERTED, all, key("NEW")) + " WHERE " + ADDING + "(); "
+                : "";
+    }
+
+    private String ofIncrements(String function, String column, String key) {
+        return function + "(" + table.id() + ", " + column + ", " + key + ")";
     }
 
     private String recordingKey() {
@@ -288,10 +319,7 @@ final class Triggers {
                 + VERSION + "(), seq = " + written("NULL", 1, String.valueOf(WrittenText.KEY)) + ", ts = " + TS
                 + "() WHERE "
                 + clock.sameKey("", "OLD.") + "; "
-                + refuse(
-                        "a row of the replicated table " + table.name()
-                                + " has no record: something has changed the file without the node",
-                        "changes() = 0")
+                + refuse(unrecordedMessage(table.name()), "changes() = 0")
                 + deleteCells();
     }
 
@@ -369,7 +397,8 @@ final class Triggers {
                 + ", r.cl, " + seq(1) + ", r.ts FROM " + clock.rows() + " o CROSS JOIN " + ParkedChanges.TABLE
                 + " p CROSS JOIN " + clock.rows() + " r WHERE " + clock.sameKey("o.", "OLD.") + " AND p.tbl = "
                 + literal(table.name()) + " AND p.pk = " + MOVED + "(" + clock.keys("o.") + ") AND p.cl = o.cl"
-                + " AND p.cid <> " + literal(Change.SENTINEL) + " AND NOT EXISTS (" + declared + ") AND "
+                + " AND p.cid <> " + literal(Change.SENTINEL) + " AND NOT " + Share.isShareSql("p.cid")
+                + " AND NOT EXISTS (" + declared + ") AND "
                 + clock.sameKey("r.", "NEW.") + " ON CONFLICT DO UPDATE SET val = excluded.val, cl = excluded.cl,"
                 + " cv = max(excluded.cv, iif(cl = excluded.cl, cv + 1, 0))," + STAMP + " WHERE cl <= excluded.cl; ";
     }
@@ -390,8 +419,10 @@ final class Triggers {
         return "INSERT INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS + ") ";
     }
 
+    /** Only a timestamp that is no number can have a {@link SumBase}. */
     private String countOnConflict() {
-        return " ON CONFLICT DO UPDATE SET cv = " + later("cv") + "," + STAMP + "; ";
+        return " ON CONFLICT DO UPDATE SET cv = max(cv + 1, excluded.cv)," + STAMP + " WHERE ts < '' OR "
+                + ofIncrements(LocalIncrements.ASSIGNED, "col", clock.keys()) + "; ";
     }
 
     private String deleteCells() {
@@ -420,6 +451,11 @@ final class Triggers {
      */
     static String equalKey(String value) {
         return "typeof(" + value + ") = 'real' AND " + value + " = CAST(" + value + " AS INTEGER)";
+    }
+
+    static String unrecordedMessage(String table) {
+        return "a row of the replicated table " + table
+                + " has no record: something has changed the file without the node";
     }
 
     static String equalKeyMessage(String table, String column) {

@@ -10,6 +10,7 @@ import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,6 +32,7 @@ final class UserTable {
     private final String selectCollected;
     private final TableChanges changes;
     private final Map<List<String>, String> upserts = BoundedMap.fifo(MAX_UPSERTS);
+    private final Map<Integer, String> selectCells = new HashMap<>();
     private @Nullable String guard;
 
     /** @param statements prepared statements of the writer connection */
@@ -90,6 +92,27 @@ final class UserTable {
     /** Returns the SQL that selects all columns of a row. */
     String select() {
         return select;
+    }
+
+    /** Returns the SQL that selects the value of one of the {@link #columns} in a row, the causal length, and its column version and timestamp. */
+    String selectCell(int index) {
+        return selectCells.computeIfAbsent(index, absent -> {
+            int id = table.columnIds().get(index);
+            return "SELECT t." + SqlNames.quote(table.columns().get(index)) + ", r.cl, coalesce(c.cv, iif(r.n > " + id
+                    + ", r.cv, 0)), coalesce(c.ts, iif(r.n > " + id + ", r.ts, 0)) FROM " + clock.rows()
+                    + " r CROSS JOIN "
+                    + SqlNames.quote(table.name()) + " t ON " + clock.sameKey("r.", "t.") + " LEFT JOIN "
+                    + clock.cells()
+                    + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = " + id + " WHERE " + clock.isKey("r.");
+        });
+    }
+
+    /** Returns an UPDATE of a row that changes nothing, and makes SQLite test the constraints of its key and of these columns. */
+    String check(List<String> columns) {
+        List<String> all = Stream.concat(table.key().stream(), columns.stream()).toList();
+        return "UPDATE OR ABORT " + SqlNames.quote(table.name()) + " SET "
+                + Sql.list(all, column -> SqlNames.quote(column) + " = " + SqlNames.quote(column)) + " WHERE "
+                + Sql.equalTo(table.key());
     }
 
     String selectCollected() {

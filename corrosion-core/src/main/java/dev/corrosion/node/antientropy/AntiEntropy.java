@@ -115,8 +115,8 @@ public final class AntiEntropy {
             }
 
             @Override
-            public void heard(ActorId member) {
-                progress.heard(member);
+            public void heard(Peer member) {
+                progress.heard(member.actorId());
             }
         });
     }

@@ -351,7 +351,7 @@ public final class Membership implements MemberView {
         checkRuns(message, event instanceof SwimEvent.ViewReceived);
         updateSoftware(from, message);
         flush();
-        listeners.forEach(listener -> listener.heard(from.actorId()));
+        listeners.forEach(listener -> listener.heard(from));
         if (event instanceof SwimEvent.ViewReceived) {
             listeners.forEach(Listener::viewReceived);
         }

@@ -189,6 +189,7 @@ public final class Applier {
 
     private Outcome store(Connection connection, Outcome outcome) throws SQLException {
         ApplyTransaction transaction = outcome.transaction;
+        transaction.finish();
         if (transaction.incomplete.hasChanged()) {
             outcome.incomplete = HoldBackStatus.Incomplete.read(replica.statements());
         }
@@ -280,6 +281,7 @@ public final class Applier {
             own.add(version);
         }
         own.release(outcome.transaction);
+        outcome.transaction.finish();
         return outcome;
     }
 

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.replica.CollectedTombstones;
 import dev.corrosion.crdt.replica.IncompleteRow;
@@ -234,7 +235,12 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     private void mergeChanges(List<Change> admitted) throws SQLException {
         replaced.addAll(merges.replacedBy(connection, admitted));
-        merges.applyVersions(connection, admitted).rows().forEach(commit::add);
+        merges.applyWithoutSums(connection, admitted).rows().forEach(commit::add);
+    }
+
+    /** Ends the merges. A cell is added up once, however many of its increments have arrived. */
+    void finish() throws SQLException {
+        merges.applySums().forEach(commit::add);
     }
 
     /** Merges the incomplete rows that have turned out to be whole. */
@@ -276,7 +282,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             String at = part.changes().get(0).ts();
             try {
                 Timing path = received.fetched() ? Timing.REPLICATION_FETCHED : Timing.REPLICATION_PUSHED;
-                authored.add(new Authored(Long.parseLong(at), path));
+                authored.add(new Authored(Long.parseLong(SumBase.removeFrom(at)), path));
             } catch (NumberFormatException e) {
                 log.log(Level.TRACE, "A version has no commit time: {}", at);
             }

@@ -97,6 +97,7 @@ public final class Replication {
                 new Broadcaster(context, members, bandwidth.pushed(), queue, guard, admitted, horizons, this::report);
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
         this.writer = new LocalWriter(context, guard, priority, new WriterListener(), this::applyGathered);
+        members.addListener(new DisputeWriter(context, guard, version -> publish(version, null)));
         this.priorityChanges = new PassingVersions(context, writer, queue, applier, priority, admitted);
     }
 

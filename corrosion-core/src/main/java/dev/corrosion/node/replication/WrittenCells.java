@@ -3,6 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.jdbc.RunningTransaction;
@@ -182,7 +183,7 @@ final class WrittenCells implements RunningTransaction.Draft {
             while (version != 0) {
                 ChangePage page = reader.read(replica.own().id(), version, seq, PAGE_BYTES);
                 for (Change change : page.changes()) {
-                    if (!visitor.test(change)) {
+                    if (!Share.isShare(change.cid()) && !visitor.test(change)) {
                         return change;
                     }
                     seq = change.seq() + 1;

@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.transport.Peer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +29,7 @@ public interface MemberView {
         default void changesReported() {}
 
         /** A member has sent a message of membership. */
-        default void heard(ActorId member) {}
+        default void heard(Peer member) {}
 
         /** A member has answered with its view, and the changes that follow from it have been reported. */
         default void viewReceived() {}

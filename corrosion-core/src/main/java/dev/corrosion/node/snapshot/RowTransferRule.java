@@ -3,10 +3,14 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.replica.ConflictOrder;
 import dev.corrosion.crdt.replica.RowHistory;
 import dev.corrosion.crdt.replica.StoredRow;
+import dev.corrosion.sql.Decimals;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -156,8 +160,22 @@ final class RowTransferRule {
         return !there.holds(write) && (RowHistory.parse(write.ts()) == null || !hasSeenInsert(row));
     }
 
+    /** Two cells with one base add up, so neither loses. A share is lost only with its cell. */
     private static boolean differ(Cell cell, @Nullable Cell other) {
-        return other == null || !Objects.deepEquals(cell.value(), other.value());
+        SumBase base = baseOf(cell);
+        if (Share.isShare(cell.column()) || (other != null && base != null && base.equals(baseOf(other)))) {
+            return false;
+        }
+        SumBase later = other == null ? null : baseOf(other);
+        BigDecimal value = later == null ? null : Decimals.of(cell.value());
+        boolean isBuiltOn =
+                base == null && later != null && value != null && later.equals(SumBase.after(cell.colVersion(), value));
+        return !isBuiltOn && (other == null || !Objects.deepEquals(cell.value(), other.value()));
+    }
+
+    private static @Nullable SumBase baseOf(Cell cell) {
+        SiteStamp stamp = cell.stamp();
+        return stamp == null ? null : SumBase.of(stamp.ts());
     }
 
     /**
@@ -183,8 +201,12 @@ final class RowTransferRule {
                                 .max()
                                 .orElse(0)
                 : 0;
-        String ts =
-                lives ? mine.history().timestamp(now.toEpochMilli(), repetitions) : Long.toString(now.toEpochMilli());
+        // Between inserts the time decides (W6), even if the clock of the first record was ahead.
+        long millis = mine.writers().stream()
+                .filter(writer -> writer.colVersion() == 1)
+                .mapToLong(writer -> RowHistory.millis(writer.ts()) + 1)
+                .reduce(now.toEpochMilli(), Math::max);
+        String ts = lives ? mine.history().timestamp(millis, repetitions) : Long.toString(now.toEpochMilli());
         List<Change> changes = new ArrayList<>();
         if (cl > theirs.cl()) {
             changes.add(new Change(table, pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
@@ -194,7 +216,10 @@ final class RowTransferRule {
                     && (cl > theirs.cl()
                             || ConflictOrder.beats(cell, theirs.cells().get(column)))) {
                 long seq = firstSeq + changes.size();
-                changes.add(new Change(table, pk, column, cell.value(), cell.colVersion(), version, self, cl, seq, ts));
+                SumBase base = baseOf(cell);
+                long colVersion = base == null ? cell.colVersion() : base.written(base.increments(cell.colVersion()));
+                String withBase = base == null ? ts : base.addTo(ts);
+                changes.add(new Change(table, pk, column, cell.value(), colVersion, version, self, cl, seq, withBase));
             }
         });
         return changes;

@@ -107,6 +107,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
             RowView here = new RowView(reader.row(theirs.key()), holds);
             if (differ(here, there)) {
                 diverged.add(theirs.key());
+                merges.disputed().add(scope.table(), here.row(), theirs);
                 // A collected tombstone must not delete a new row with its key (G6).
                 RowState wanted = theirs.isCollected(scope.table(), expected.horizon())
                         ? here.row()

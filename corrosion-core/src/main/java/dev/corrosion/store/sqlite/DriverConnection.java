@@ -51,6 +51,7 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
     private final AtomicBoolean released = new AtomicBoolean();
     private final PreparedStatements idle = new PreparedStatements(this, PreparedStatements.IDLE_CAPACITY);
     private final UserSql userSql = new UserSql(this);
+    private final IncrementNotes increments = new IncrementNotes();
     private boolean knowsSchema;
 
     /** The version that this connection has last announced; -1 if it has never changed the schema. */
@@ -66,6 +67,7 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
             Routine.install(this);
             TimeRoutines.install(this);
             depths.timeKinds.install(this);
+            increments.install(this);
         } catch (SQLException e) {
             super.close();
             throw e;
@@ -103,6 +105,10 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
 
     UserSql userSql() {
         return userSql;
+    }
+
+    IncrementNotes increments() {
+        return increments;
     }
 
     TimeKinds timeKinds() {
@@ -263,9 +269,11 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
             }
             running = Math.min(
                     NativeStack.LARGE, need.running() + PatternDepth.bytes(wildcards * need.patternParameters()));
+            increments.beginStatement();
             try {
                 return NativeStack.run(Math.max(need.bytes(), running), call);
             } finally {
+                increments.endStatement();
                 if (changesSchema) {
                     announceChange(rollsBack);
                 }

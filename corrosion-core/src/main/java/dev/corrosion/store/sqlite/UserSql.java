@@ -97,6 +97,11 @@ public final class UserSql {
         return own.userSql().ids;
     }
 
+    /** Returns the increments that the running statement of a connection has calculated. */
+    public static IncrementNotes increments(Connection connection) {
+        return ((DriverConnection) connection).increments();
+    }
+
     /** Returns whether statements get another value for a generated column than the one that SQLite has. */
     public static boolean computes(Connection connection, String table, String column) throws SQLException {
         String select = "SELECT " + SqlNames.quote(column) + " FROM " + SqlNames.quote(table);

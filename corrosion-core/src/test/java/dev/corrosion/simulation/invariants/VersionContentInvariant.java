@@ -2,6 +2,7 @@ package dev.corrosion.simulation.invariants;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -15,7 +16,7 @@ import java.util.Objects;
 
 /**
  * I4: a version of an actor has one content for ever, whichever node sends it. The sentinel of a recreated row is an
- * exception: a node that receives a cell of the new row first creates a sentinel in its place (rule M11).
+ * exception: a node that receives a cell of the new row first creates a sentinel in its place (rule M11). So is a sum that a merge has calculated, which has the record of a share (N4).
  */
 public final class VersionContentInvariant implements Invariant {
 
@@ -31,9 +32,16 @@ public final class VersionContentInvariant implements Invariant {
         Message message = Wire.decode(delivery.payload());
         if (message instanceof Changes changes) {
             for (VersionPart part : changes.parts()) {
-                part.changes().stream().filter(change -> !change.isSentinel()).forEach(change -> check(part, change));
+                part.changes().stream()
+                        .filter(change -> !change.isSentinel() && !isCalculated(change))
+                        .forEach(change -> check(part, change));
             }
         }
+    }
+
+    private static boolean isCalculated(Change change) {
+        SumBase base = SumBase.of(change.ts());
+        return base != null && base.isCalculated(change.colVersion());
     }
 
     private void check(VersionPart part, Change change) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,6 +44,12 @@ final class Writes {
     private final String table;
     private final Map<String, Column> columns = new LinkedHashMap<>();
 
+    private final String alias;
+    private final Increments increments;
+
+    /** By column, what marks its inserted values as increments. */
+    private final Map<String, UnaryOperator<String>> counters = new HashMap<>(0);
+
     /** An import must bring back the fractions and texts that earlier releases have stored. */
     private final boolean imports;
 
@@ -60,17 +67,20 @@ final class Writes {
         this.assumptions = assumptions;
         this.write = write;
         this.table = SqlNames.lower(((From.Table) write.target().rows()).name());
+        this.alias = Objects.requireNonNullElse(write.target().alias(), table);
+        this.increments = new Increments(sql, edits, table, alias);
         this.imports = UncheckedWrites.isMarked(sql.parsed.text());
         sql.catalog.columns(table).forEach(column -> columns.put(column.name(), column));
     }
 
     void rewrite() {
         if (write instanceof Write.Insert insert) {
+            insert.upserts().forEach(upsert -> forEachValue(upsert.set(), this::findCounter));
             insert(insert);
-            insert.upserts().forEach(upsert -> upsert.set().forEach(this::assignment));
+            insert.upserts().forEach(upsert -> assignments(upsert.set()));
         } else if (write instanceof Write.Update update) {
             List<Write.Assignment> set = update.set();
-            set.forEach(this::assignment);
+            assignments(set);
             if (update.from() == null && set.stream().anyMatch(one -> one.has(Select.class))) {
                 // Only with FROM does SQLite calculate all values first. Without it, a subquery sees the rows changed
                 // so far.
@@ -80,9 +90,45 @@ final class Writes {
         }
     }
 
+    private void assignments(List<Write.Assignment> set) {
+        set.forEach(this::assignment);
+        int count = set.stream().mapToInt(one -> one.columns().size()).sum();
+        forEachValue(set, (column, value) -> increments.markUpdate(column, value, count));
+    }
+
+    /** Visits the columns that get an expression of their own. Of two for one column, SQLite takes the last. */
+    private void forEachValue(List<Write.Assignment> set, BiConsumer<Column, Expr> visitor) {
+        Map<String, Expr> last = new LinkedHashMap<>();
+        for (Write.Assignment one : set) {
+            List<Expr> values = one.columns().size() > 1 ? one.value().row() : List.of(one.value());
+            for (int i = 0; i < one.columns().size(); i++) {
+                last.put(SqlNames.lower(one.columns().get(i)), values.get(Math.min(i, values.size() - 1)));
+            }
+        }
+        last.forEach((name, value) -> {
+            Column column = columns.get(name);
+            if (column != null) {
+                visitor.accept(column, value);
+            }
+        });
+    }
+
+    private void findCounter(Column column, Expr value) {
+        UnaryOperator<String> mark = increments.ofInsert(
+                column,
+                value,
+                amount -> Objects.requireNonNullElse(decimal(column.name(), amount), edits.text(amount)));
+        if (mark != null) {
+            counters.put(column.name(), mark);
+        }
+    }
+
+    private String inserted(String name, String value) {
+        return counters.getOrDefault(name, UnaryOperator.identity()).apply(value);
+    }
+
     private void assignment(Write.Assignment assignment) {
         List<String> names = assignment.columns().stream().map(SqlNames::lower).toList();
-        String alias = Objects.requireNonNullElse(write.target().alias(), table);
         if (names.size() > 1 && assignment.value().bare() instanceof Expr.Subquery row) {
             query(names, row.select(), List.of(), null);
         } else {
@@ -102,6 +148,11 @@ final class Writes {
                         .toList()
                 : insert.columns().stream().map(SqlNames::lower).toList();
         Map<String, String> defaults = defaults(names);
+        for (String name : counters.keySet().stream().sorted().toList()) {
+            if (!names.contains(name) && declared(name).hasDefault()) {
+                defaults.put(name, inserted(name, defaults.getOrDefault(name, defaultOf(name))));
+            }
+        }
         String added = String.join(", ", defaults.values());
         if (!defaults.isEmpty()) {
             String all = Stream.concat(names.stream(), defaults.keySet().stream())
@@ -121,6 +172,12 @@ final class Writes {
         }
         for (Expr.Parentheses row : values) {
             row(names, row.items(), this::defaultOf);
+            for (int i = 0; i < names.size() && i < row.items().size(); i++) {
+                if (counters.containsKey(names.get(i))) {
+                    Expr value = row.items().get(i);
+                    edits.replace(value, inserted(names.get(i), edits.text(value)));
+                }
+            }
             if (!defaults.isEmpty()) {
                 edits.replace(new Span(row.span().end() - 1, row.span().end()), ", " + added + ")");
             }
@@ -357,7 +414,7 @@ final class Writes {
             Selected one = all.get(i);
             outer.add(
                     absent == null || one.forms() == null
-                            ? one.stored()
+                            ? (absent == null ? one.stored() : inserted(names.get(i), one.stored()))
                             : KeyForms.existing(
                                     sql.catalog.keys(table),
                                     names.get(i),

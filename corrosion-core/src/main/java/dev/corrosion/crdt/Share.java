@@ -1,0 +1,170 @@
+package dev.corrosion.crdt;
+
+import dev.corrosion.ActorId;
+import java.math.BigDecimal;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one actor has added to a cell (rule N2). It travels and is stored as a cell of the same row, in a column that no table declares
+ * (A2). So each release keeps it, passes it on, and drops it with the row.
+ *
+ * <p>An actor begins a new share in each run, which takes over the totals of its earlier ones. Two copies of a disk that run under one
+ * actor ID thus never overwrite each other's increments.
+ *
+ * @param name the name of its column, in which the shares of an actor sort by their age
+ * @param run tells the process that writes it from others with the same actor ID
+ * @param inherited what it has taken over from earlier shares
+ * @param total all increments, including the inherited ones
+ * @param written the column version that its last increment gave the cell
+ */
+public record Share(String name, SumBase base, long run, Total inherited, Total total, long written) {
+
+    /** Begins the name of each share. */
+    public static final String PREFIX = "corrosion+";
+
+    private static final int ACTOR_LENGTH = 22;
+    private static final int ORDINAL_LENGTH = 12;
+
+    /** Length of the end of a name, which tells the shares of a cell apart. */
+    public static final int OWNER_LENGTH = ACTOR_LENGTH + ORDINAL_LENGTH;
+
+    private static final int SUFFIX_LENGTH = 1 + OWNER_LENGTH;
+    private static final Pattern ORDINAL = Pattern.compile("[0-9a-z]{" + ORDINAL_LENGTH + "}");
+    private static final String TOTAL = " ([0-9]{1,15}) (" + SumBase.NUMBER + ")";
+    private static final Pattern VALUE =
+            Pattern.compile(SumBase.FORM + " ([0-9]{1,18})" + TOTAL + TOTAL + " ([0-9]{1,18})");
+
+    /** A number of increments and their sum. */
+    public record Total(long count, BigDecimal sum) {
+        public static final Total NONE = new Total(0, BigDecimal.ZERO);
+
+        public Total plus(Total other) {
+            return new Total(count + other.count, sum.add(other.sum));
+        }
+
+        Total minus(Total other) {
+            return new Total(count - other.count, sum.subtract(other.sum));
+        }
+
+        @Override
+        public String toString() {
+            return count + " " + sum.toPlainString();
+        }
+    }
+
+    /** Returns whether the column of a change is a share. */
+    public static boolean isShare(String name) {
+        return name.startsWith(PREFIX) && name.length() > PREFIX.length() + SUFFIX_LENGTH;
+    }
+
+    /** Returns SQL for whether the name of a column is that of a share. */
+    public static String isShareSql(String name) {
+        return "(" + name + " GLOB '" + PREFIX + "*' AND length(" + name + ") > " + (PREFIX.length() + SUFFIX_LENGTH)
+                + ")";
+    }
+
+    /** Returns the wire name of the column to which a share belongs. */
+    public static String columnOf(String name) {
+        return name.substring(PREFIX.length(), name.length() - SUFFIX_LENGTH);
+    }
+
+    /** Returns how the names of the shares of a column begin. */
+    public static String prefix(String column) {
+        return PREFIX + column + "/";
+    }
+
+    /** Returns how the names of the shares of an actor begin. */
+    public static String prefix(String column, ActorId actor) {
+        return prefix(column) + Base64.getUrlEncoder().withoutPadding().encodeToString(actor.bytes());
+    }
+
+    /** Returns null unless a parked cell is a share of this column. */
+    public static @Nullable Share parse(String column, String name, @Nullable Object value) {
+        Matcher parts = value instanceof String text ? VALUE.matcher(text) : null;
+        if (parts == null
+                || !parts.matches()
+                || name.length() != PREFIX.length() + column.length() + SUFFIX_LENGTH
+                || !ORDINAL.matcher(ordinalOf(name)).matches()) {
+            return null;
+        }
+        return new Share(
+                name,
+                new SumBase(Long.parseLong(parts.group(1)), new BigDecimal(parts.group(2))),
+                Long.parseLong(parts.group(3)),
+                new Total(Long.parseLong(parts.group(4)), new BigDecimal(parts.group(5))),
+                new Total(Long.parseLong(parts.group(6)), new BigDecimal(parts.group(7))),
+                Long.parseLong(parts.group(8)));
+    }
+
+    /**
+     * Returns the share with which a run begins to add to a cell.
+     *
+     * @param prefix of the actor's names
+     * @param earlier all shares of the actor in that cell, sorted by name
+     */
+    public static Share first(String prefix, SumBase base, long run, List<Share> earlier) {
+        long last = earlier.isEmpty()
+                ? -1
+                : Long.parseLong(ordinalOf(earlier.get(earlier.size() - 1).name), Character.MAX_RADIX);
+        String ordinal = Long.toString(Math.max(run, last + 1), Character.MAX_RADIX);
+        Total inherited = sum(counting(earlier, base));
+        return new Share(
+                prefix + "0".repeat(Math.max(0, ORDINAL_LENGTH - ordinal.length())) + ordinal,
+                base,
+                run,
+                inherited,
+                inherited,
+                0);
+    }
+
+    private static String ordinalOf(String name) {
+        return name.substring(name.length() - ORDINAL_LENGTH);
+    }
+
+    /** Returns those of the sorted shares of a cell that have this base, and that no later share has taken over. */
+    public static List<Share> counting(List<Share> shares, SumBase base) {
+        Deque<Share> counting = new ArrayDeque<>();
+        for (Share share : shares) {
+            if (share.base.equals(base)) {
+                if (!counting.isEmpty() && counting.getLast().isOfSameActor(share)) {
+                    counting.removeIf(
+                            earlier -> earlier.isOfSameActor(share) && earlier.total.count <= share.inherited.count);
+                }
+                counting.add(share);
+            }
+        }
+        return List.copyOf(counting);
+    }
+
+    /** Adds up the shares that are {@link #counting}. An actor has several only if its disk was copied; what they have inherited counts once. */
+    public static Total sum(List<Share> counting) {
+        Total sum = Total.NONE;
+        Share previous = null;
+        for (Share share : counting) {
+            boolean isCopy = previous != null && previous.isOfSameActor(share);
+            sum = sum.plus(isCopy ? share.total.minus(share.inherited) : share.total);
+            previous = share;
+        }
+        return sum;
+    }
+
+    private boolean isOfSameActor(Share other) {
+        return name.regionMatches(0, other.name, 0, name.length() - ORDINAL_LENGTH);
+    }
+
+    /** Returns this share after one more increment, which gives the cell this column version. */
+    public Share plus(BigDecimal amount, long colVersion) {
+        return new Share(name, base, run, inherited, total.plus(new Total(1, amount)), colVersion);
+    }
+
+    /** Returns the value of its cell. */
+    public String value() {
+        return base + " " + run + " " + inherited + " " + total + " " + written;
+    }
+}

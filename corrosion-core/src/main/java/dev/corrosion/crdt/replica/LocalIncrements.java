@@ -1,0 +1,230 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.CellName;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.Share;
+import dev.corrosion.crdt.SumBase;
+import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.IncrementNotes;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.UserSql;
+import dev.corrosion.store.sqlite.rewrite.ValueFunction;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
+
+/**
+ * Records the increments of the running statement, each as its cell and this actor's {@link Share} (rules N1, N2). The {@link Triggers}
+ * call its SQL functions only while {@link IncrementNotes} has notes, or for a cell that was incremented. On the writer thread.
+ */
+final class LocalIncrements {
+
+    /** Stands for all columns of an updated row. */
+    static final int ALL_COLUMNS = -1;
+
+    /**
+     * SQL function that records the increments of an updated row, and returns whether it may have other changes. Its arguments are the
+     * table, a column, and the key.
+     */
+    static final String UPDATED = InternalTables.PREFIX + "updated";
+
+    /** SQL function that records the increments of an inserted row. Its arguments are like those of {@link #UPDATED}. */
+    static final String INSERTED = InternalTables.PREFIX + "inserted";
+
+    /**
+     * SQL function that returns whether the change of a cell is an assignment, and then drops its shares. Its arguments are like those of
+     * {@link #UPDATED}.
+     */
+    static final String ASSIGNED = InternalTables.PREFIX + "assigned";
+
+    /** A cell with its new value, and the record that it had before. */
+    private record Written(@Nullable Object value, long cl, long colVersion, String ts) {}
+
+    private final WriterConnection writer;
+    private final ReplicatedTables catalog;
+    private final LocalWrites local;
+    private final OwnActor own;
+
+    /** The time of the first increment of this process, in microseconds; see {@link Share#run}. */
+    private long run = -1;
+
+    LocalIncrements(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, OwnActor own) {
+        this.writer = writer;
+        this.catalog = catalog;
+        this.local = local;
+        this.own = own;
+    }
+
+    private interface Body {
+        boolean run(UserTable table, int column, List<@Nullable Object> key) throws SQLException;
+    }
+
+    void register(Connection connection) throws SQLException {
+        IncrementNotes notes = UserSql.increments(connection);
+        create(connection, UPDATED, (table, column, key) -> updated(notes, table, column, key));
+        create(connection, INSERTED, (table, column, key) -> inserted(notes, table, key));
+        create(connection, ASSIGNED, this::assigned);
+    }
+
+    private void create(Connection connection, String name, Body body) throws SQLException {
+        Function.create(connection, name, new ValueFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                String table = catalog.get(value_long(0)).name();
+                List<@Nullable Object> key = new ArrayList<>();
+                for (int i = 2; i < args(); i++) {
+                    key.add(value(i));
+                }
+                UserTable writable = Objects.requireNonNull(catalog.writable(writer.statements(), table));
+                result(body.run(writable, value_int(1), key) ? 1 : 0);
+            }
+        });
+    }
+
+    private boolean updated(IncrementNotes notes, UserTable table, int only, List<@Nullable Object> key)
+            throws SQLException {
+        ReplicatedTable declared = table.clock().table();
+        int setColumns = 0;
+        int recorded = 0;
+        for (IncrementNotes.Column column : notes.columns(table.name())) {
+            int index = column.indexIn(declared.columns());
+            boolean isAsked =
+                    index >= 0 && (only == ALL_COLUMNS || declared.columnIds().get(index) == only);
+            IncrementNotes.Note note = isAsked ? column.take(key) : null;
+            if (note == null) {
+                continue;
+            }
+            setColumns = only == ALL_COLUMNS ? note.setColumns() : 1;
+            Written cell = read(table, index, key);
+            BigDecimal before = note.before() == null ? BigDecimal.ZERO : number(note.before());
+            BigDecimal after = number(cell.value());
+            if (before == null || after == null) {
+                continue;
+            }
+            recorded++;
+            if (note.before() == null || before.compareTo(after) != 0) {
+                SumBase base = SumBase.of(cell.ts());
+                long count = base == null ? 0 : base.increments(cell.colVersion());
+                base = base == null ? SumBase.after(cell.colVersion(), before) : base;
+                record(table, index, key, cell.cl(), base, count, after.subtract(before));
+                local.justIncremented().add(declared.columnIds().get(index));
+            }
+        }
+        return recorded == 0 || recorded < setColumns;
+    }
+
+    private boolean inserted(IncrementNotes notes, UserTable table, List<@Nullable Object> key) throws SQLException {
+        ReplicatedTable declared = table.clock().table();
+        for (IncrementNotes.Column column : notes.columns(table.name())) {
+            int index = column.indexIn(declared.columns());
+            Written cell = index < 0 || !column.hasInserts() ? null : read(table, index, key);
+            BigDecimal value = cell == null ? null : number(cell.value());
+            BigDecimal amount = value == null ? null : column.inserted(value);
+            if (cell != null && value != null && amount != null && amount.signum() != 0) {
+                // Where the latest write wins, an insert that continues the life of its row must follow the earlier
+                // cells (W2).
+                SumBase base = SumBase.after(local.hasDeleted() ? cell.colVersion() : 0, value.subtract(amount));
+                record(table, index, key, cell.cl(), base, 0, amount);
+            }
+        }
+        return true;
+    }
+
+    private boolean assigned(UserTable table, int id, List<@Nullable Object> key) throws SQLException {
+        if (local.justIncremented().contains(id)) {
+            return false;
+        }
+        ReplicatedTable declared = table.clock().table();
+        Shares.deleteAll(writer.statements(), name(table, declared.columnIds().indexOf(id), key));
+        return true;
+    }
+
+    private static @Nullable BigDecimal number(@Nullable Object value) {
+        return value instanceof Number ? Decimals.of(value) : null;
+    }
+
+    private static CellName name(UserTable table, int index, List<@Nullable Object> key) {
+        return new CellName(
+                table.name(),
+                new RowKey(PackedKey.pack(key)),
+                table.clock().table().wireColumn(index));
+    }
+
+    private Written read(UserTable table, int index, List<@Nullable Object> key) throws SQLException {
+        try (ResultSet row =
+                writer.statements().bound(table.selectCell(index), key).executeQuery()) {
+            if (!row.next()) {
+                throw new SQLException(Triggers.unrecordedMessage(table.name()));
+            }
+            return new Written(
+                    SqlValues.read(row, 1),
+                    row.getLong(2),
+                    row.getLong(3),
+                    SqlValues.read(row, 4) instanceof String ts ? ts : "");
+        }
+    }
+
+    /** @param count the increments that the cell has had so far */
+    private void record(
+            UserTable table,
+            int index,
+            List<@Nullable Object> key,
+            long cl,
+            SumBase base,
+            long count,
+            BigDecimal amount)
+            throws SQLException {
+        PreparedStatements statements = writer.statements();
+        ReplicatedTable declared = table.clock().table();
+        CellName cell = name(table, index, key);
+        long colVersion = base.written(count + 1);
+        long seq = local.increment(declared.id());
+        String ts = local.timestamp();
+
+        PreparedStatement put = statements.get(table.clock().putCell);
+        put.setInt(1, declared.columnIds().get(index));
+        new Stamp(colVersion, own.number(), local.version(), seq, new Timestamp(null, base.addTo(ts))).bind(put, 2);
+        SqlValues.bindAll(put, 2 + Stamp.COLUMNS, key);
+        put.executeUpdate();
+
+        Share share = ownShare(cell, cl, base).plus(amount, colVersion);
+        // Its column version grows with each transaction, whatever the base, and never is that of a first write.
+        Change change = new Change(
+                cell.table(),
+                cell.key().packed(),
+                share.name(),
+                share.value(),
+                local.version() + 1,
+                local.version(),
+                own.id(),
+                cl,
+                seq + 1,
+                ts);
+        ParkedChanges.put(statements, own.number(), change);
+    }
+
+    /** Returns the share of this run, which replaces the earlier ones of its actor. */
+    private Share ownShare(CellName cell, long cl, SumBase base) throws SQLException {
+        run = run < 0 ? Math.max(0, local.micros()) : run;
+        String prefix = Share.prefix(cell.column(), own.id());
+        List<Share> shares = Shares.read(writer.statements(), cell, cl, prefix);
+        for (Share share : shares) {
+            if (share.run() == run && share.base().equals(base)) {
+                return share;
+            }
+        }
+        Shares.deleteOthers(writer.statements(), cell, shares, List.of());
+        return Share.first(prefix, base, run, shares);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.sqlite.rewrite.Increments;
+import dev.corrosion.store.sqlite.rewrite.ValueFunction;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
+
+/**
+ * What the SQL functions in {@link Increments} have noted while the present statement of a connection runs. A trigger sees only the old
+ * and the new value of a cell, and learns here whether its statement has added to it. Not thread-safe, like the connection.
+ */
+public final class IncrementNotes {
+
+    /**
+     * An increment.
+     *
+     * @param setColumns the number of columns that its statement sets
+     */
+    public record Note(@Nullable Object before, int setColumns) {}
+
+    /** The notes of one column. There may be many, since SQLite can calculate all rows before it writes the first. */
+    public static final class Column {
+        private final String name;
+
+        /** By the hash of the key. */
+        private final Map<Long, Note> updates = new HashMap<>();
+
+        /** The amount by the inserted value, since its key may not be known yet. */
+        private final Map<BigDecimal, BigDecimal> inserts = new HashMap<>();
+
+        private Column(String name) {
+            this.name = name;
+        }
+
+        /** Returns its position among these names, or -1. */
+        public int indexIn(List<String> columns) {
+            return columns.indexOf(name);
+        }
+
+        /** Removes and returns the note for the row with this key. */
+        public @Nullable Note take(List<@Nullable Object> key) {
+            return updates.remove(hash(key));
+        }
+
+        public boolean hasInserts() {
+            return !inserts.isEmpty();
+        }
+
+        /** Returns how much of an inserted value counts as an increment; null if no incrementing upsert has inserted it. */
+        public @Nullable BigDecimal inserted(BigDecimal value) {
+            return inserts.get(value.stripTrailingZeros());
+        }
+    }
+
+    private final Map<String, Column> byLabel = new HashMap<>();
+    private final Map<String, List<Column>> byTable = new HashMap<>();
+
+    /** Statements that are running, since a function may run further ones. */
+    private int depth;
+
+    void install(Connection connection) throws SQLException {
+        Function.create(connection, Increments.UPDATING, new ValueFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                List<@Nullable Object> key = new ArrayList<>();
+                for (int i = 3; i < args(); i++) {
+                    key.add(value(i));
+                }
+                column(value_text(0)).updates.put(hash(key), new Note(value(2), value_int(1)));
+            }
+        });
+        Function.create(connection, Increments.INSERTING, new ValueFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                Object value = value(0);
+                BigDecimal number = Decimals.of(value);
+                BigDecimal amount = Decimals.of(value(2));
+                if (number != null) {
+                    BigDecimal added = amount == null ? number : value_int(3) < 0 ? amount.negate() : amount;
+                    column(value_text(1)).inserts.put(number.stripTrailingZeros(), added);
+                }
+                answer(value);
+            }
+        });
+    }
+
+    private Column column(String label) {
+        return byLabel.computeIfAbsent(label, absent -> {
+            int separator = label.indexOf(Increments.SEPARATOR);
+            Column column = new Column(label.substring(separator + 1));
+            byTable.computeIfAbsent(label.substring(0, Math.max(0, separator)), table -> new ArrayList<>())
+                    .add(column);
+            return column;
+        });
+    }
+
+    private static long hash(List<@Nullable Object> key) {
+        long hash = ValueHash.EMPTY;
+        for (Object part : key) {
+            hash = ValueHash.add(hash, part);
+        }
+        return hash;
+    }
+
+    public boolean isEmpty() {
+        return byLabel.isEmpty();
+    }
+
+    /** Returns the columns of a table that have had notes. */
+    public List<Column> columns(String table) {
+        return byTable.getOrDefault(SqlNames.lower(table), List.of());
+    }
+
+    void beginStatement() {
+        depth++;
+    }
+
+    /** SQLite writes all rows of a statement before it returns the first. */
+    void endStatement() {
+        if (--depth == 0 && !byLabel.isEmpty()) {
+            byLabel.clear();
+            byTable.clear();
+        }
+    }
+}

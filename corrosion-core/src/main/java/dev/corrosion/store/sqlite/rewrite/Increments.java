@@ -1,0 +1,175 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.store.sqlite.rewrite.Scope.Source;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the assignments of an UPDATE or upsert that set an integer or decimal column to itself plus or minus a value, and makes them
+ * call functions that tell the triggers so.
+ */
+public final class Increments {
+
+    /**
+     * SQL function that notes an increment of a row, and returns NULL. Its arguments are the {@link #label}, the number of columns that
+     * the statement sets, the old value, and the key.
+     */
+    public static final String UPDATING = "corrosion_adding";
+
+    /**
+     * SQL function that notes a value which an incrementing upsert may insert, and returns it. Its further arguments are the {@link
+     * #label}, the amount that the upsert adds, and its sign; the amount is NULL if it is the value.
+     */
+    public static final String INSERTING = "corrosion_inserting";
+
+    /** Stands between the table and the column in a {@link #label}. */
+    public static final char SEPARATOR = '\u001f';
+
+    /** An operand of a sum. */
+    private record Term(Expr value, boolean isSubtracted) {}
+
+    private final TypedSql sql;
+    private final Edits edits;
+    private final String table;
+    private final String alias;
+
+    Increments(TypedSql sql, Edits edits, String table, String alias) {
+        this.sql = sql;
+        this.edits = edits;
+        this.table = table;
+        this.alias = alias;
+    }
+
+    /**
+     * Marks the value that a column is set to, if that is an increment.
+     *
+     * @param setColumns the number of columns that the statement sets
+     */
+    void markUpdate(Column column, Expr value, int setColumns) {
+        TableColumn declared = column.declared();
+        List<String> key = sql.catalog.keys(table).keys().get(0).columns();
+        if (declared == null || key.isEmpty() || amounts(column, value).isEmpty()) {
+            return;
+        }
+        String arguments = Stream.concat(Stream.of(column.name()), key.stream())
+                .map(name -> SqlNames.quote(alias) + "." + SqlNames.quote(name))
+                .collect(Collectors.joining(", "));
+        edits.replace(
+                value,
+                "coalesce(" + UPDATING + "(" + label(declared) + ", " + setColumns + ", " + arguments + "), "
+                        + edits.text(value) + ")");
+    }
+
+    /**
+     * Returns what marks the values that an upsert inserts into a column; null unless it increments that column.
+     *
+     * <p>The inserted value counts as an increment from zero. But in {@code VALUES (?, 99) ... SET n = n - 1}, two inserts must give 98,
+     * so a constant amount counts from the value without it.
+     *
+     * @param stored returns SQL for an amount as the column would store it
+     */
+    @Nullable UnaryOperator<String> ofInsert(Column column, Expr value, Function<Expr, String> stored) {
+        TableColumn declared = column.declared();
+        List<Term> amounts = amounts(column, value);
+        if (declared == null || amounts.isEmpty()) {
+            return null;
+        }
+        Term only = amounts.get(0);
+        boolean isConstant = amounts.size() == 1
+                && !only.value().has(Expr.Name.class)
+                && !only.value().has(Select.class)
+                && edits.isRepeatable(only.value());
+        String rest = ", " + label(declared) + ", " + (isConstant ? stored.apply(only.value()) : "NULL")
+                + (only.isSubtracted() ? ", -1)" : ", 1)");
+        return inserted -> INSERTING + "(" + inserted + rest;
+    }
+
+    private String label(TableColumn column) {
+        return SqlNames.literal(table + SEPARATOR + column.name());
+    }
+
+    /** Returns what a value adds to its column; nothing if it is no increment. */
+    private List<Term> amounts(Column column, Expr value) {
+        if (!(value.bare() instanceof Expr.Binary)
+                || column.isKey()
+                || !(column.type().isDecimal() || column.type().kind() == ValueType.Kind.INTEGER)) {
+            return List.of();
+        }
+        List<Term> amounts = new ArrayList<>();
+        int itself = 0;
+        Deque<Term> open = new ArrayDeque<>(List.of(new Term(value, false)));
+        while (!open.isEmpty()) {
+            Term term = open.pop();
+            if (term.value().bare() instanceof Expr.Binary sum
+                    && (sum.operator() == Operator.ADD || sum.operator() == Operator.SUBTRACT)) {
+                open.push(new Term(sum.right(), term.isSubtracted() != (sum.operator() == Operator.SUBTRACT)));
+                open.push(new Term(sum.left(), term.isSubtracted()));
+            } else if (!term.isSubtracted() && isItself(column, term.value())) {
+                itself++;
+            } else {
+                amounts.add(term);
+            }
+        }
+        return itself == 1 && !dependOn(column, amounts) ? amounts : List.of();
+    }
+
+    private boolean isItself(Column column, Expr value) {
+        Expr name = value.bare() instanceof Expr.Call call && isZeroForNull(call)
+                ? call.arguments().get(0)
+                : value;
+        Reference reference = sql.column(name);
+        Source source = reference == null ? null : reference.source();
+        return source != null && source.name().equals(SqlNames.lower(alias)) && isStored(column, reference);
+    }
+
+    private static boolean isZeroForNull(Expr.Call call) {
+        return Set.of("coalesce", "ifnull").contains(SqlNames.lower(call.name()))
+                && call.arguments().size() == 2
+                && call.arguments().get(1).bare() instanceof Expr.Literal zero
+                && zero.text().matches("0*\\.?0*");
+    }
+
+    /** Returns whether a name reads the column from the table. The row of an upsert or a trigger has values of its own. */
+    private boolean isStored(Column column, @Nullable Reference name) {
+        Source source = name == null ? null : name.source();
+        return name != null
+                && source != null
+                && !source.isWrittenRow()
+                && table.equals(source.table())
+                && name.column().name().equals(column.name());
+    }
+
+    /** Follows the columns of subqueries to their values. */
+    private boolean dependOn(Column column, List<Term> amounts) {
+        Set<Expr> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Expr> open = new ArrayDeque<>();
+        amounts.forEach(term -> open.add(term.value()));
+        while (!open.isEmpty()) {
+            for (Expr.Name name : open.pop().all(Expr.Name.class)) {
+                Reference reference = sql.references.get(name);
+                if (isStored(column, reference)) {
+                    return true;
+                } else if (reference != null) {
+                    reference.column().values().stream().filter(seen::add).forEach(open::add);
+                }
+            }
+        }
+        return false;
+    }
+}
