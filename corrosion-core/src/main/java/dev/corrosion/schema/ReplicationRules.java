@@ -49,7 +49,8 @@ final class ReplicationRules {
             "UNIQUE constraints besides the primary key cannot be guaranteed: two nodes may write one row each, and both rows exist after"
                     + " the merge. Use the primary key, or check for duplicates when reading";
 
-    static final String OWN_KEY = "use a globally unique key, such as a UUID as TEXT";
+    static final String OWN_KEY =
+            "use a globally unique key, such as a UUID as TEXT, or a plain INTEGER PRIMARY KEY, whose values the node generates";
 
     private final Connection scratch;
     private final SchemaFaults faults;

@@ -66,6 +66,6 @@ class KeySlotsTest {
         long run = KeySlots.run(ACTOR, 1_800_000_000_000L);
 
         assertThat(List.of(new KeySlots(run, List.of()).at(7), new KeySlots(run, List.of(run + 3072)).at(7)))
-                .containsExactly(0, 0);
+                .containsExactly(2702, 3225);
     }
 }

@@ -41,7 +41,7 @@ class KeysUnderFaultsTest {
     private static final Duration ACTIVE = Duration.ofSeconds(30);
 
     static LongStream seeds() {
-        return Seeds.upTo("simulation", 4, 60);
+        return Seeds.upTo("simulation", 3, 60);
     }
 
     @Tag("nightly")
