@@ -35,10 +35,7 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
     public static final int OWNER_LENGTH = ACTOR_LENGTH + ORDINAL_LENGTH;
 
     private static final int SUFFIX_LENGTH = 1 + OWNER_LENGTH;
-    private static final Pattern ORDINAL = Pattern.compile("[0-9a-z]{" + ORDINAL_LENGTH + "}");
-    private static final String TOTAL = " ([0-9]{1,15}) (" + SumBase.NUMBER + ")";
-    private static final Pattern VALUE =
-            Pattern.compile(SumBase.FORM + " ([0-9]{1,18})" + TOTAL + TOTAL + " ([0-9]{1,18})");
+    private static final int FIELDS = 7;
 
     /** A number of increments and their sum. */
     public record Total(long count, BigDecimal sum) {
@@ -86,20 +83,27 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
 
     /** Returns null unless a parked cell is a share of this column. */
     public static @Nullable Share parse(String column, String name, @Nullable Object value) {
-        Matcher parts = value instanceof String text ? VALUE.matcher(text) : null;
-        if (parts == null
-                || !parts.matches()
-                || name.length() != PREFIX.length() + column.length() + SUFFIX_LENGTH
-                || !ORDINAL.matcher(ordinalOf(name)).matches()) {
+        String[] fields = value instanceof String text ? text.split(" ", FIELDS) : new String[0];
+        if (fields.length < FIELDS || name.length() != PREFIX.length() + column.length() + SUFFIX_LENGTH) {
             return null;
         }
-        return new Share(
-                name,
-                new SumBase(Long.parseLong(parts.group(1)), new BigDecimal(parts.group(2))),
-                Long.parseLong(parts.group(3)),
-                new Total(Long.parseLong(parts.group(4)), new BigDecimal(parts.group(5))),
-                new Total(Long.parseLong(parts.group(6)), new BigDecimal(parts.group(7))),
-                Long.parseLong(parts.group(8)));
+        try {
+            return new Share(
+                    name,
+                    SumBase.parse(fields[0]),
+                    Long.parseLong(fields[1]),
+                    new Total(Long.parseLong(fields[2]), SumBase.number(fields[3])),
+                    new Total(Long.parseLong(fields[4]), SumBase.number(fields[5])),
+                    Long.parseLong(fields[6]));
+        } catch (NumberFormatException e) {
+            return null;
+        }
+    }
+
+    /** Returns the name of a share from the prefix of its actor, and a number that grows with each of its shares. */
+    public static String name(String prefix, long ordinal) {
+        String digits = Long.toString(ordinal, Character.MAX_RADIX);
+        return prefix + "0".repeat(Math.max(0, ORDINAL_LENGTH - digits.length())) + digits;
     }
 
     /**
@@ -112,15 +116,8 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
         long last = earlier.isEmpty()
                 ? -1
                 : Long.parseLong(ordinalOf(earlier.get(earlier.size() - 1).name), Character.MAX_RADIX);
-        String ordinal = Long.toString(Math.max(run, last + 1), Character.MAX_RADIX);
         Total inherited = sum(counting(earlier, base));
-        return new Share(
-                prefix + "0".repeat(Math.max(0, ORDINAL_LENGTH - ordinal.length())) + ordinal,
-                base,
-                run,
-                inherited,
-                inherited,
-                0);
+        return new Share(name(prefix, Math.max(run, last + 1)), base, run, inherited, inherited, 0);
     }
 
     private static String ordinalOf(String name) {

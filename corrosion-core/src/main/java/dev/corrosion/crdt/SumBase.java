@@ -20,13 +20,10 @@ public record SumBase(long colVersion, BigDecimal value) implements Comparable<S
      */
     public static final long INSERTED = 2;
 
-    /** A decimal without an exponent, and not longer than a sum of REALs. */
-    static final String NUMBER = "-?[0-9]{1,400}(?:\\.[0-9]{1,400})?";
-
-    static final String FORM = "([0-9]{1,18}):(" + NUMBER + ")";
+    /** No sum of REALs has more digits. */
+    private static final int MAX_NUMBER_LENGTH = 800;
 
     private static final String MARK = "/+";
-    private static final Pattern TEXT = Pattern.compile(FORM);
 
     public SumBase {
         value = value.stripTrailingZeros();
@@ -40,10 +37,25 @@ public record SumBase(long colVersion, BigDecimal value) implements Comparable<S
     /** Returns the base in the timestamp of a cell; null if its last write was no increment. */
     public static @Nullable SumBase of(String ts) {
         int mark = ts.indexOf(MARK);
-        Matcher parts = mark < 0 ? null : TEXT.matcher(ts).region(mark + MARK.length(), ts.length());
-        return parts == null || !parts.matches()
-                ? null
-                : new SumBase(Long.parseLong(parts.group(1)), new BigDecimal(parts.group(2)));
+        try {
+            return mark < 0 ? null : parse(ts.substring(mark + MARK.length()));
+        } catch (NumberFormatException e) {
+            return null; // a timestamp may be any text (T1)
+        }
+    }
+
+    /** Reads what {@link #toString} returns, or throws a {@link NumberFormatException}. */
+    static SumBase parse(String text) {
+        int colon = text.indexOf(':');
+        return new SumBase(Long.parseLong(text, 0, Math.max(colon, 0), 10), number(text.substring(colon + 1)));
+    }
+
+    /** Refuses an exponent, which could make an addition take any time and memory. */
+    static BigDecimal number(String text) {
+        if (text.length() > MAX_NUMBER_LENGTH || text.indexOf('e') >= 0 || text.indexOf('E') >= 0) {
+            throw new NumberFormatException("not the digits of a sum");
+        }
+        return new BigDecimal(text);
     }
 
     /** Returns a timestamp without its base. */

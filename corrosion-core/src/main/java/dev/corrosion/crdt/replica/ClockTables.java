@@ -89,8 +89,8 @@ public final class ClockTables {
                 + Sql.placeholders(7 + parts) + ")";
         this.updateRow = "UPDATE " + rows() + " SET cl = ?, n = ?, cv = ?, actor = ?, version = ?, seq = ?, ts = ?"
                 + " WHERE " + isKey("");
-        this.putCell = "INSERT OR REPLACE INTO " + cells() + " (" + CELL_COLUMNS + ", " + keys + ") VALUES ("
-                + Sql.placeholders(6 + parts) + ")";
+        this.putCell = "INSERT INTO " + cells() + " (" + CELL_COLUMNS + ", " + keys + ") VALUES ("
+                + Sql.placeholders(6 + parts) + ") ON CONFLICT DO UPDATE SET cv = excluded.cv," + Triggers.STAMP;
         this.deleteCells = "DELETE FROM " + cells() + " WHERE " + isKey("");
     }
 

@@ -1,5 +1,7 @@
 package dev.corrosion.crdt.replica;
 
+import java.util.Optional;
+import java.util.function.Predicate;
 import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
@@ -48,8 +50,13 @@ final class LocalIncrements {
      */
     static final String ASSIGNED = InternalTables.PREFIX + "assigned";
 
-    /** A cell with its new value, and the record that it had before. */
-    private record Written(@Nullable Object value, long cl, long colVersion, String ts) {}
+    /**
+     * A cell with its new value, and the record that it had before.
+     *
+     * @param prefix of the names of this actor's shares
+     * @param share the one with the usual name for this run, if it exists
+     */
+    private record Written(CellName name, @Nullable Object value, long cl, long colVersion, String ts, String prefix, @Nullable Share share) {}
 
     private final WriterConnection writer;
     private final ReplicatedTables catalog;
@@ -117,7 +124,7 @@ final class LocalIncrements {
                 SumBase base = SumBase.of(cell.ts());
                 long count = base == null ? 0 : base.increments(cell.colVersion());
                 base = base == null ? SumBase.after(cell.colVersion(), before) : base;
-                record(table, index, key, cell.cl(), base, count, after.subtract(before));
+                record(table, index, key, cell, base, count, after.subtract(before));
                 local.justIncremented().add(declared.columnIds().get(index));
             }
         }
@@ -135,7 +142,7 @@ final class LocalIncrements {
                 // Where the latest write wins, an insert that continues the life of its row must follow the earlier
                 // cells (W2).
                 SumBase base = SumBase.after(local.hasDeleted() ? cell.colVersion() : 0, value.subtract(amount));
-                record(table, index, key, cell.cl(), base, 0, amount);
+                record(table, index, key, cell, base, 0, amount);
             }
         }
         return true;
@@ -162,16 +169,26 @@ final class LocalIncrements {
     }
 
     private Written read(UserTable table, int index, List<@Nullable Object> key) throws SQLException {
-        try (ResultSet row =
-                writer.statements().bound(table.selectCell(index), key).executeQuery()) {
+        run = run < 0 ? Math.max(0, local.micros()) : run;
+        CellName name = name(table, index, key);
+        String prefix = Share.prefix(name.column(), own.id());
+        String share = Share.name(prefix, run);
+        PreparedStatement select = writer.statements().get(table.selectCell(index));
+        select.setBytes(1, name.key().packed());
+        select.setString(2, share);
+        SqlValues.bindAll(select, 3, key);
+        try (ResultSet row = select.executeQuery()) {
             if (!row.next()) {
                 throw new SQLException(Triggers.unrecordedMessage(table.name()));
             }
             return new Written(
+                    name,
                     SqlValues.read(row, 1),
                     row.getLong(2),
                     row.getLong(3),
-                    SqlValues.read(row, 4) instanceof String ts ? ts : "");
+                    Objects.requireNonNullElse(row.getString(4), ""),
+                    prefix,
+                    Share.parse(name.column(), share, row.getString(5)));
         }
     }
 
@@ -179,15 +196,12 @@ final class LocalIncrements {
     private void record(
             UserTable table,
             int index,
-            List<@Nullable Object> key,
-            long cl,
-            SumBase base,
-            long count,
+            List<@Nullable Object> key, Written written, SumBase base, long count,
             BigDecimal amount)
             throws SQLException {
         PreparedStatements statements = writer.statements();
         ReplicatedTable declared = table.clock().table();
-        CellName cell = name(table, index, key);
+        CellName cell = written.name();
         long colVersion = base.written(count + 1);
         long seq = local.increment(declared.id());
         String ts = local.timestamp();
@@ -198,7 +212,7 @@ final class LocalIncrements {
         SqlValues.bindAll(put, 2 + Stamp.COLUMNS, key);
         put.executeUpdate();
 
-        Share share = ownShare(cell, cl, base).plus(amount, colVersion);
+        Share share = ownShare(written, base).plus(amount, colVersion);
         // Its column version grows with each transaction, whatever the base, and never is that of a first write.
         Change change = new Change(
                 cell.table(),
@@ -208,23 +222,26 @@ final class LocalIncrements {
                 local.version() + 1,
                 local.version(),
                 own.id(),
-                cl,
-                seq + 1,
+written.cl(), seq + 1,
                 ts);
         ParkedChanges.put(statements, own.number(), change);
     }
 
     /** Returns the share of this run, which replaces the earlier ones of its actor. */
-    private Share ownShare(CellName cell, long cl, SumBase base) throws SQLException {
-        run = run < 0 ? Math.max(0, local.micros()) : run;
-        String prefix = Share.prefix(cell.column(), own.id());
-        List<Share> shares = Shares.read(writer.statements(), cell, cl, prefix);
-        for (Share share : shares) {
-            if (share.run() == run && share.base().equals(base)) {
-                return share;
-            }
+    private Share ownShare(Written cell, SumBase base) throws SQLException {
+        Predicate<Share> isOwn = share -> share.run() == run && share.base().equals(base);
+        Share usual = cell.share();
+        if (usual != null && isOwn.test(usual)) {
+            return usual;
         }
-        Shares.deleteOthers(writer.statements(), cell, shares, List.of());
-        return Share.first(prefix, base, run, shares);
+        // A cell that is not incremented has no shares.
+        List<Share> shares = SumBase.of(cell.ts()) == null
+                ? List.of()
+                : Shares.read(writer.statements(), cell.name(), cell.cl(), cell.prefix());
+        Optional<Share> known = shares.stream().filter(isOwn).findFirst();
+        if (known.isEmpty()) {
+            Shares.deleteOthers(writer.statements(), cell.name(), shares, List.of());
+        }
+        return known.orElseGet(() -> Share.first(cell.prefix(), base, run, shares));
     }
 }

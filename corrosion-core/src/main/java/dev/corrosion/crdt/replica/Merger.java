@@ -98,13 +98,8 @@ final class Merger {
                 return;
             }
             if (whole && isUnknown(change)) {
-                impact.add(ParkedChanges.keep(statements, actors, change));
                 boolean isShare = Share.isShare(change.cid());
-                if (isShare) {
-                    context.sums()
-                            .changed(new CellName(
-                                    change.table(), new RowKey(change.pk()), Share.columnOf(change.cid())));
-                }
+                impact.add(isShare ? context.sums().keep(change) : ParkedChanges.keep(statements, actors, change));
                 if (isShare && row != null && isOfCurrentRow(change)) {
                     row.imply(change); // its cell has preceded it, so the row need not be read again
                 } else if (catalog.writable(statements, change.table()) != null) {

@@ -30,6 +30,9 @@ final class ParkedChanges {
     private static final String SELECT = "SELECT " + COLUMNS
             + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
 
+    private static final String PUT = "INSERT INTO " + TABLE + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
+            + " ON CONFLICT DO UPDATE SET val = excluded.val, cv = excluded.cv, cl = excluded.cl," + Triggers.STAMP;
+
     private ParkedChanges() {}
 
     static List<String> create() {
@@ -65,8 +68,7 @@ final class ParkedChanges {
 
     /** Stores a change in place of that of its cell. The actor is the number of its author. */
     static void put(PreparedStatements statements, long actor, Change change) throws SQLException {
-        PreparedStatement put = statements.get(
-                "INSERT OR REPLACE INTO " + TABLE + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+        PreparedStatement put = statements.get(PUT);
         put.setString(1, change.table());
         put.setBytes(2, change.pk());
         put.setString(3, change.cid());
@@ -110,7 +112,7 @@ final class ParkedChanges {
                 version);
     }
 
-    private static boolean wins(Change change, Change kept) {
+    static boolean wins(Change change, Change kept) {
         return change.cl() == kept.cl()
                 ? ConflictOrder.beats(change.stamp(), change.val(), kept.stamp(), kept.val())
                 : change.cl() > kept.cl();

@@ -150,12 +150,7 @@ final class RowMerge {
     /** Notes a winning change that replaces a base, or that is a sum which no writer has sent. */
     private void noteSum(Change change, @Nullable Stamp replaced) {
         SumBase base = SumBase.of(change.ts());
-        SumBase before = replaced == null || replaced.ts().number() != null
-                ? null
-                : SumBase.of(replaced.ts().text());
-        if (before != null && !before.equals(base)) {
-            context.sums().changed(CellName.of(change));
-        }
+        context.sums().replaced(change, base, replaced);
         if (base != null && base.isCalculated(change.colVersion())) {
             context.disputed().add(CellName.of(change), change.cl(), 0);
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.Share;
@@ -25,10 +26,39 @@ final class Sums {
     /** Cells that may wait for the end of a transaction. */
     private static final int MAX_WAITING = 10_000;
 
+    /** The increments that the last merged change has added to its cell. */
+    private record Gain(Change cell, SumBase base, long increments) {
+
+        boolean isWrittenWith(Change share, CellName of) {
+            return cell.isOfSameRow(share)
+                    && cell.cid().equals(of.column())
+                    && cell.site().equals(share.site())
+                    && cell.dbVersion() == share.dbVersion();
+        }
+
+        /** Returns whether the cell has gained as much as its share, as it does without a conflict. No sum can then beat it. */
+        boolean covers(String column, Change change, @Nullable Change replaced) {
+            Share share = Share.parse(column, change.cid(), change.val());
+            Share before = replaced == null ? null : Share.parse(column, replaced.cid(), replaced.val());
+            if (share == null || !share.base().equals(base)) {
+                return false;
+            }
+            if (replaced == null) {
+                return share.inherited().count() == 0 && share.total().count() <= increments;
+            }
+            return before != null
+                    && replaced.cl() == change.cl()
+                    && before.base().equals(base)
+                    && share.total().count() - before.total().count() <= increments;
+        }
+    }
+
     private final WriterConnection writer;
     private final ReplicatedTables catalog;
     private final OwnActor own;
     private final Set<CellName> waiting = new LinkedHashSet<>();
+
+    private @Nullable Gain gain;
 
     Sums(WriterConnection writer, ReplicatedTables catalog, OwnActor own) {
         this.writer = writer;
@@ -36,9 +66,37 @@ final class Sums {
         this.own = own;
     }
 
-    /** Notes a cell that has got a share, or has lost its base. */
-    void changed(CellName cell) {
-        waiting.add(cell);
+    /** Notes that a received change has replaced the record of a cell, if that had one. */
+    void replaced(Change change, @Nullable SumBase base, @Nullable Stamp old) {
+        SumBase before = old == null || old.ts().number() != null ? null : SumBase.of(old.ts().text());
+        gain = null;
+        if (before != null && !before.equals(base)) {
+            waiting.add(CellName.of(change));
+        } else if (base != null && !base.isCalculated(change.colVersion())) {
+            long had = old == null || before == null ? 0 : base.increments(old.colVersion());
+            gain = new Gain(change, base, base.increments(change.colVersion()) - had);
+        }
+    }
+
+    /** Stores a received share unless a later one is stored, and returns whether it has. */
+    boolean keep(Change change) throws SQLException {
+        PreparedStatements statements = writer.statements();
+        CellName cell = new CellName(change.table(), new RowKey(change.pk()), Share.columnOf(change.cid()));
+        Gain preceding = gain;
+        gain = null;
+        if (preceding == null || !preceding.isWrittenWith(change, cell)) {
+            waiting.add(cell);
+            return ParkedChanges.keep(statements, writer.actors(), change);
+        }
+        Change kept = ParkedChanges.find(statements, CellName.of(change));
+        boolean wins = kept == null || ParkedChanges.wins(change, kept);
+        if (wins) {
+            ParkedChanges.put(statements, writer.actors().number(change.site()), change);
+        }
+        if (!wins || !preceding.covers(cell.column(), change, kept)) {
+            waiting.add(cell);
+        }
+        return wins;
     }
 
     boolean isFull() {
@@ -47,6 +105,7 @@ final class Sums {
 
     /** Returns the changes that give the noted cells their sums, and forgets these cells. */
     List<Change> take() throws SQLException {
+        gain = null;
         if (waiting.isEmpty()) {
             return List.of();
         }

@@ -94,16 +94,16 @@ final class UserTable {
         return select;
     }
 
-    /** Returns the SQL that selects the value of one of the {@link #columns} in a row, the causal length, and its column version and timestamp. */
+    /** Returns the SQL that selects the value of one of the {@link #columns} in a row, the causal length, its column version and timestamp, and the value of one share. The packed key and the name of the share precede the key. */
     String selectCell(int index) {
         return selectCells.computeIfAbsent(index, absent -> {
             int id = table.columnIds().get(index);
-            return "SELECT t." + SqlNames.quote(table.columns().get(index)) + ", r.cl, coalesce(c.cv, iif(r.n > " + id
-                    + ", r.cv, 0)), coalesce(c.ts, iif(r.n > " + id + ", r.ts, 0)) FROM " + clock.rows()
+            return "SELECT t." + SqlNames.quote(table.columns().get(index)) + " v, r.cl, coalesce(c.cv, iif(r.n > " + id
+                    + ", r.cv, 0)) cv, coalesce(c.ts, iif(r.n > " + id + ", r.ts, '')) ts, p.val FROM " + clock.rows()
                     + " r CROSS JOIN "
                     + SqlNames.quote(table.name()) + " t ON " + clock.sameKey("r.", "t.") + " LEFT JOIN "
                     + clock.cells()
-                    + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = " + id + " WHERE " + clock.isKey("r.");
+                    + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = " + id + " LEFT JOIN " + ParkedChanges.TABLE + " p ON p.tbl = " + SqlNames.literal(table.name()) + " AND p.pk = ? AND p.cid = ? AND p.cl = r.cl WHERE " + clock.isKey("r.");
         });
     }
 
