@@ -1,4 +1,4 @@
--- One row for each event, with a unique key. Two nodes never write the same row, so no update is lost and sums are correct.
+-- One row for each event, with a unique key, so that a repeated request counts once.
 CREATE TABLE deliveries (
     -- @corrosion shared
     id TEXT NOT NULL PRIMARY KEY,
@@ -25,10 +25,9 @@ CREATE VIEW stock AS
         - COALESCE((SELECT SUM(s.quantity) FROM shipments s WHERE s.item = d.item), 0) AS on_hand
     FROM deliveries d GROUP BY d.item;
 
--- One row for each item, written by all stock nodes. After concurrent writes all nodes keep the latest count.
+-- One row for each item, to which all stock nodes add. Concurrent increments add up.
 CREATE TABLE counts (
     -- @corrosion shared
-    -- @corrosion latest-write-wins
     item TEXT NOT NULL PRIMARY KEY,
     quantity INTEGER NOT NULL DEFAULT 0,
     counted_by TEXT NOT NULL DEFAULT ''

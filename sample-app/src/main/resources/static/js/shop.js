@@ -29,7 +29,7 @@ async function order({ product, quantity }) {
 async function race(item) {
   try {
     const counts = await call('POST', '/api/races/' + encodeURIComponent(item));
-    say(counts.map(count => `${count.countedBy} counted ${count.quantity}`).join(', ') + '. The table shows the value that all nodes keep.');
+    say(counts.map(count => `${count.countedBy} counted ${count.quantity}`).join(', ') + '. The table adds them up.');
   } catch (e) {
     say('Failed to count: ' + e.message);
   }

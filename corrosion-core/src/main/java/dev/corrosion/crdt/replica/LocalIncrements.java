@@ -1,7 +1,5 @@
 package dev.corrosion.crdt.replica;
 
-import java.util.Optional;
-import java.util.function.Predicate;
 import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
@@ -23,6 +21,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
@@ -56,7 +56,14 @@ final class LocalIncrements {
      * @param prefix of the names of this actor's shares
      * @param share the one with the usual name for this run, if it exists
      */
-    private record Written(CellName name, @Nullable Object value, long cl, long colVersion, String ts, String prefix, @Nullable Share share) {}
+    private record Written(
+            CellName name,
+            @Nullable Object value,
+            long cl,
+            long colVersion,
+            String ts,
+            String prefix,
+            @Nullable Share share) {}
 
     private final WriterConnection writer;
     private final ReplicatedTables catalog;
@@ -196,7 +203,10 @@ final class LocalIncrements {
     private void record(
             UserTable table,
             int index,
-            List<@Nullable Object> key, Written written, SumBase base, long count,
+            List<@Nullable Object> key,
+            Written written,
+            SumBase base,
+            long count,
             BigDecimal amount)
             throws SQLException {
         PreparedStatements statements = writer.statements();
@@ -222,7 +232,8 @@ final class LocalIncrements {
                 local.version() + 1,
                 local.version(),
                 own.id(),
-written.cl(), seq + 1,
+                written.cl(),
+                seq + 1,
                 ts);
         ParkedChanges.put(statements, own.number(), change);
     }

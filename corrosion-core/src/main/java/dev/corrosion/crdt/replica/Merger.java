@@ -1,12 +1,10 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.store.sqlite.PreparedStatements;

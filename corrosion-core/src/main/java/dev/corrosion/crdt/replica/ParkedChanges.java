@@ -30,7 +30,8 @@ final class ParkedChanges {
     private static final String SELECT = "SELECT " + COLUMNS
             + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
 
-    private static final String PUT = "INSERT INTO " + TABLE + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
+    private static final String PUT = "INSERT INTO " + TABLE + " (" + COLUMNS
+            + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
             + " ON CONFLICT DO UPDATE SET val = excluded.val, cv = excluded.cv, cl = excluded.cl," + Triggers.STAMP;
 
     private ParkedChanges() {}

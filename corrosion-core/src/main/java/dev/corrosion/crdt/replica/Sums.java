@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.SumBase;
 import dev.corrosion.sql.Decimals;
@@ -68,7 +68,9 @@ final class Sums {
 
     /** Notes that a received change has replaced the record of a cell, if that had one. */
     void replaced(Change change, @Nullable SumBase base, @Nullable Stamp old) {
-        SumBase before = old == null || old.ts().number() != null ? null : SumBase.of(old.ts().text());
+        SumBase before = old == null || old.ts().number() != null
+                ? null
+                : SumBase.of(old.ts().text());
         gain = null;
         if (before != null && !before.equals(base)) {
             waiting.add(CellName.of(change));

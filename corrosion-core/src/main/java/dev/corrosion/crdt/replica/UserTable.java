@@ -103,7 +103,9 @@ final class UserTable {
                     + " r CROSS JOIN "
                     + SqlNames.quote(table.name()) + " t ON " + clock.sameKey("r.", "t.") + " LEFT JOIN "
                     + clock.cells()
-                    + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = " + id + " LEFT JOIN " + ParkedChanges.TABLE + " p ON p.tbl = " + SqlNames.literal(table.name()) + " AND p.pk = ? AND p.cid = ? AND p.cl = r.cl WHERE " + clock.isKey("r.");
+                    + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = " + id + " LEFT JOIN " + ParkedChanges.TABLE
+                    + " p ON p.tbl = " + SqlNames.literal(table.name())
+                    + " AND p.pk = ? AND p.cid = ? AND p.cl = r.cl WHERE " + clock.isKey("r.");
         });
     }
 

@@ -95,14 +95,13 @@ class RecipesTest {
     void counterLosesNoIncrement() {
         for (int i = 0; i < 100; i++) {
             for (Machine machine : List.of(a, b)) {
-                String node = machine.process().node().actorId().toString();
-                run(machine, "INSERT INTO counters", Map.of("name", "visits", "node", node));
+                run(machine, "INSERT INTO counters", Map.of("name", "visits"));
             }
         }
 
         cluster.healAndAgree();
 
-        cluster.assertEverywhere(recipe("SELECT name, sum"), "[visits, 200]");
+        cluster.assertEverywhere("SELECT * FROM counters", "[visits, 200]");
     }
 
     @Test

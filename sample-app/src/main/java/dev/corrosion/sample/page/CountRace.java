@@ -12,13 +12,13 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Demonstrates conflict resolution: all stock nodes concurrently write a different count of the same item to the same
- * row, and all copies converge to the same value. Each instance is called by its address, without the load balancer.
+ * Demonstrates increments: all stock nodes concurrently add a count of the same item to the same row, and all copies
+ * converge to the sum. Each instance is called by its address, without the load balancer.
  */
 @Component
 class CountRace {
 
-    private static final int MAX_COUNT = 1000;
+    private static final int MAX_COUNT = 10;
 
     private final DiscoveryClient discovery;
     private final WebClient http = WebClient.create();
@@ -31,10 +31,10 @@ class CountRace {
 
     Flux<Count> run(String item) {
         List<Mono<Count>> counts = discovery.getInstances("stock").stream()
-                .map(instance -> http.put()
+                .map(instance -> http.post()
                         .uri(instance.getUri() + "/stock/{item}/count", item)
                         .bodyValue(
-                                Map.of("quantity", ThreadLocalRandom.current().nextInt(MAX_COUNT)))
+                                Map.of("quantity", ThreadLocalRandom.current().nextInt(1, MAX_COUNT)))
                         .retrieve()
                         .bodyToMono(Count.class))
                 .toList();

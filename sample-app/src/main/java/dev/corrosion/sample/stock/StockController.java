@@ -6,6 +6,7 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
@@ -14,8 +15,7 @@ import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads and writes stock in the local copy of the database. All writes are idempotent and can be repeated at any
- * instance.
+ * Reads and writes stock in the local copy of the database. A PUT is idempotent, and can be repeated at any instance.
  */
 @RestController
 @RequestMapping("/stock/{item}")
@@ -57,14 +57,14 @@ class StockController {
                 .then(level(item));
     }
 
-    /** Stores the counted quantity of an item, in a row that several nodes may write concurrently. */
-    @PutMapping("/count")
+    /** Adds the pieces that this instance has counted, to a row to which other nodes may add concurrently. */
+    @PostMapping("/count")
     Mono<Count> count(@PathVariable String item, @RequestBody Quantity counted) {
         return corrosion
                 .execute("""
                         INSERT INTO counts (item, quantity, counted_by) VALUES (?, ?, ?)
                         ON CONFLICT (item) DO UPDATE
-                        SET quantity = excluded.quantity, counted_by = excluded.counted_by""", item, counted.quantity(), self)
+                        SET quantity = quantity + excluded.quantity, counted_by = excluded.counted_by""", item, counted.quantity(), self)
                 .thenReturn(new Count(item, counted.quantity(), self));
     }
 }

@@ -95,7 +95,7 @@ class ClusterIT {
     }
 
     private static String add(SampleNode stock, String item) {
-        stock.put("/stock/" + item + "/count", "{\"quantity\": 1}");
+        stock.post("/stock/" + item + "/count", "{\"quantity\": 1}");
         return item;
     }
 
@@ -116,12 +116,17 @@ class ClusterIT {
 
     /** Repeated, because concurrent writes may be merged in a different order each time. */
     @Test
-    void concurrentWritesConverge() {
+    void concurrentCountsAddUp() {
+        long counted = 0;
         for (int i = 0; i < RACES; i++) {
-            gateway.post("/api/races/contested");
+            for (JsonNode count : gateway.post("/api/races/contested")) {
+                counted += count.get("quantity").asLong();
+            }
+            long sum = counted;
             await().untilAsserted(() -> {
                 List<JsonNode> row = one.rows(CONTESTED);
                 assertThat(row).hasSize(1);
+                assertThat(row.get(0).get(0).asLong()).isEqualTo(sum);
                 assertThat(two.rows(CONTESTED)).isEqualTo(row);
                 assertThat(gateway.rows(CONTESTED)).isEqualTo(row);
             });

@@ -120,6 +120,13 @@ public final class SampleNode implements AutoCloseable {
         return send(request(path).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
+    JsonNode post(String path, String json) {
+        return send(request(path)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build());
+    }
+
     JsonNode put(String path, String json) {
         return send(request(path)
                 .header("Content-Type", "application/json")

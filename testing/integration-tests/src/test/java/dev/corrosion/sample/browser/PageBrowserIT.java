@@ -140,7 +140,7 @@ class PageBrowserIT {
 
     @Test
     @Order(3)
-    void concurrentCountsLeaveOneValue() {
+    void showsConcurrentCounts() {
         tab.click("#race");
 
         await().until(() -> tab.text("#shop-result").matches("stock-. counted .*, stock-. counted .*"));
