@@ -18,6 +18,7 @@
     <jooq.java17.version>3.19.35</jooq.java17.version>
     <!-- The community dialects could not be resolved in the version that Spring Boot manages. They must match hibernate-core. -->
     <hibernate.version>7.4.17.Final</hibernate.version>
+    <exposed.version>0.61.0</exposed.version>
     <mybatis-spring.version>4.0.0</mybatis-spring.version>
     <!-- The compiler of the tests: the version of the libraries that Spring Boot manages. -->
     <kotlin-maven-plugin.version>2.3.21</kotlin-maven-plugin.version>
@@ -153,6 +154,18 @@
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-community-dialects</artifactId>
       <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-envers</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.exposed</groupId>
+      <artifactId>exposed-jdbc</artifactId>
+      <version>${exposed.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -74,6 +74,15 @@ public final class DataSources implements AutoCloseable {
         database.registerReaders(readers);
     }
 
+    /** Returns whether a DataSource is that of a node, or wraps it. Opens no connection. */
+    public static boolean isOfNode(DataSource source) {
+        try {
+            return source.isWrapperFor(CorrosionDataSource.class);
+        } catch (SQLException | RuntimeException e) {
+            return false; // such as one that routes by a tenant, and has none now
+        }
+    }
+
     public DataSource create(DataSourceOptions options) {
         return new CorrosionDataSource(this, options);
     }

@@ -50,13 +50,17 @@ final class GeneratedKeys {
         return wanted ? List.of(COLUMN) : List.of();
     }
 
-    /** Returns the statement to execute, with a RETURNING clause for the keys if they are requested and exist. */
-    String complete(Connection driver, JdbcSql sql) throws SQLException {
+    /**
+     * Returns the statement to execute, which returns the keys in its last column if they are requested and exist.
+     *
+     * @param showsRows whether the caller gets the rows of the statement's own RETURNING clause, which then stays as it is
+     */
+    String complete(Connection driver, JdbcSql sql, boolean showsRows) throws SQLException {
         if (wanted.isEmpty() || !sql.inserts()) {
             return sql.text();
         }
         InsertStatement rows = UserSql.ids(driver).insert(sql.text());
-        if (rows == null || rows.hasReturning()) {
+        if (rows == null || (showsRows && rows.hasReturning())) {
             return sql.text();
         }
         List<String> columns = new ArrayList<>();
@@ -69,12 +73,13 @@ final class GeneratedKeys {
             String quoted = SqlNames.quote(column);
             columns.add("iif(typeof(" + quoted + ") = 'blob', hex(" + quoted + "), " + quoted + ")");
         }
-        return sql.text() + " RETURNING json_array(" + String.join(", ", columns) + ") AS corrosion_keys";
+        String clause = rows.hasReturning() ? ", " : " RETURNING ";
+        return sql.text() + clause + "json_array(" + String.join(", ", columns) + ") AS corrosion_keys";
     }
 
     /** Adds the keys of the current row of a {@link #complete completed} statement. */
     void add(ResultSet returned) throws SQLException {
-        keys.add(returned.getString(1));
+        keys.add(returned.getString(returned.getMetaData().getColumnCount()));
     }
 
     /** Returns the query whose result contains the keys; its parameter is {@link #json}. */

@@ -60,6 +60,10 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
     private boolean completed;
 
     private final LastRowid lastRowid = new LastRowid();
+
+    /** The keys of the last execution of any statement. */
+    private GeneratedKeys lastKeys = new GeneratedKeys(List.of());
+
     private boolean remote;
     private volatile @Nullable JoinedTransaction joined;
 
@@ -92,6 +96,12 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
     /** Returns null in a transaction, which has SQLite's connection to itself. */
     @Nullable LastRowid lastRowid() {
         return autoCommit ? lastRowid : null;
+    }
+
+    /** Returns the keys for an execution that begins. */
+    GeneratedKeys newKeys(List<String> wanted) {
+        lastKeys = new GeneratedKeys(wanted);
+        return lastKeys;
     }
 
     boolean isClosed() {
@@ -177,7 +187,11 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
     }
 
     private Statement prepareStatement(@Nullable Object[] args) throws SQLException {
-        JdbcSql sql = JdbcSql.parse(argument(args, 0, String.class));
+        String text = argument(args, 0, String.class);
+        if (ExposedKeys.areAskedFor(text)) {
+            return JdbcStatement.selecting(this, lastKeys).proxy();
+        }
+        JdbcSql sql = JdbcSql.parse(text);
         if (args.length > 2) {
             requireForwardOnly(args, 1);
         }

@@ -68,6 +68,14 @@ final class JdbcStatement extends ProxyHandler {
         return new JdbcStatement(connection, prepared, wantedKeys, traced).proxy;
     }
 
+    /** Creates the query whose result has a row for each key. It is closed with that result. */
+    static JdbcStatement selecting(JdbcConnection connection, GeneratedKeys keys) throws SQLException {
+        JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of(), false);
+        query.closeOnCompletion = true;
+        query.parameters.put(1, keys.json());
+        return query;
+    }
+
     Statement proxy() {
         return proxy;
     }
@@ -199,7 +207,7 @@ final class JdbcStatement extends ProxyHandler {
     private StatementExecution execute(@Nullable Object[] args, StatementExecution.Kind kind) throws SQLException {
         awaitData();
         closeResults();
-        keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
+        keys = connection.newKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
         LastRowid last = connection.lastRowid();
         JdbcSql sql = last == null ? textOf(args) : last.fillIn(textOf(args));
         StatementExecution started = new StatementExecution(this, sql);
@@ -235,7 +243,7 @@ final class JdbcStatement extends ProxyHandler {
     private long[] executeBatch() throws SQLException {
         awaitData();
         closeResults();
-        keys = new GeneratedKeys(wantedKeys);
+        keys = connection.newKeys(wantedKeys);
         List<StatementExecution.BoundStatement> steps = List.copyOf(batch);
         batch.clear();
         if (steps.isEmpty()) {
@@ -258,10 +266,8 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private ResultSet generatedKeys() throws SQLException {
-        JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of(), false);
+        JdbcStatement query = selecting(connection, keys);
         keyQueries.add(query);
-        query.closeOnCompletion = true;
-        query.parameters.put(1, keys.json());
         return Objects.requireNonNull(
                 query.execute(new Object[0], StatementExecution.Kind.QUERY).result());
     }

@@ -150,7 +150,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             BorrowedConnection current, Connection driver, BoundStatement entry, Kind kind, GeneratedKeys keys)
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
-        String text = rewrite(driver, entry, keys);
+        String text = rewrite(driver, entry, keys, kind);
         String complete = entry.withIds(driver, text);
         PreparedStatement prepared = current.prepare(driver, forDriver(complete));
         open = prepared;
@@ -251,7 +251,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         // The entries of a prepared statement mostly have the same text, which is prepared once.
         boolean same = entry.sql().equals(sql) && UserSql.of(driver, sql.text()).suits(entry.values());
         PreparedStatement prepared = open;
-        String text = same && prepared != null ? openText : rewrite(driver, entry, keys);
+        String text = same && prepared != null ? openText : rewrite(driver, entry, keys, Kind.UPDATE);
         String complete = same && prepared != null ? prepares : entry.withIds(driver, text);
         boolean ofKeys = (same && prepared != null) ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
@@ -283,9 +283,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
     }
 
     /** Returns the text that is prepared for a statement, apart from {@linkplain BoundStatement#withIds its ids}. */
-    private String rewrite(Connection driver, BoundStatement entry, GeneratedKeys keys) throws SQLException {
+    private String rewrite(Connection driver, BoundStatement entry, GeneratedKeys keys, Kind kind) throws SQLException {
         JdbcSql written = entry.sql();
-        String complete = keys.complete(driver, written);
+        String complete = keys.complete(driver, written, kind != Kind.UPDATE);
         Rewritten rewritten = UserSql.of(driver, complete, entry.values());
         returnsKeys = !complete.equals(written.text());
         decimals = rewritten.decimals();
@@ -305,7 +305,8 @@ final class StatementExecution implements JdbcResultSet.Owner {
     void describe() throws SQLException {
         begin(connection.borrowToDescribe(), current -> {
             open = current.use(driver -> {
-                String text = rewrite(driver, new BoundStatement(sql, List.of()), new GeneratedKeys(List.of()));
+                String text =
+                        rewrite(driver, new BoundStatement(sql, List.of()), new GeneratedKeys(List.of()), Kind.ANY);
                 if (sql.writes()) {
                     return current.prepare(driver, forDriver(text));
                 }

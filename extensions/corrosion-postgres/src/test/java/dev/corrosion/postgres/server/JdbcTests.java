@@ -104,6 +104,30 @@ class JdbcTests {
     }
 
     @Test
+    void returnsAllGeneratedKeysOfABatch() throws SQLException {
+        List<String> returned = new ArrayList<>();
+        try (Connection connection = node.connect();
+                PreparedStatement insert =
+                        connection.prepareStatement("INSERT INTO todo (title) VALUES (?), (?)", new String[] {"id"})) {
+            for (String title : List.of("x", "y")) {
+                insert.setString(1, title + 1);
+                insert.setString(2, title + 2);
+                insert.addBatch();
+            }
+            insert.executeBatch();
+            try (ResultSet keys = insert.getGeneratedKeys()) {
+                while (keys.next()) {
+                    returned.add(node.corrosion
+                            .query(dev.corrosion.Statement.of("SELECT title FROM todo WHERE id = ?", keys.getLong(1)))
+                            .get(0)
+                            .getString("title"));
+                }
+            }
+        }
+        assertThat(returned).containsExactly("x1", "x2", "y1", "y2");
+    }
+
+    @Test
     void writesValuesAndReturnsKeys() throws SQLException {
         try (Connection connection = node.connect();
                 PreparedStatement insert = connection.prepareStatement(
