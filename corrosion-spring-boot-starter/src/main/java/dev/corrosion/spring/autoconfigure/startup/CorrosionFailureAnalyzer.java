@@ -10,6 +10,7 @@ import dev.corrosion.internal.OpeningException;
 import dev.corrosion.named.NamedDatabaseException;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
+import dev.corrosion.spring.internal.UnusableIdsException;
 import dev.corrosion.spring.listener.InvalidListenerException;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +61,10 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
         }
         if (known instanceof NamedDatabaseException named) {
             return new FailureAnalysis(named.problem(), named.action(), named);
+        }
+        if (known instanceof UnusableIdsException) {
+            return new FailureAnalysis(
+                    known.getMessage(), "Change the entities named above. The rows that exist keep their ids.", known);
         }
         String action = known == null ? null : actionByType(known);
         if (known != null && action != null) {
