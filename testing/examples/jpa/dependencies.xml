@@ -6,6 +6,10 @@
     <artifactId>spring-boot-starter-data-jpa</artifactId>
   </dependency>
   <dependency>
+    <groupId>org.hibernate.orm</groupId>
+    <artifactId>hibernate-envers</artifactId>
+  </dependency>
+  <dependency>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-cache</artifactId>
   </dependency>

@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.test.TestCluster;
 import dev.corrosion.test.TestNode;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
+import jakarta.persistence.EntityManager;
 import java.time.Duration;
+import java.util.List;
+import org.hibernate.envers.AuditReader;
+import org.hibernate.envers.AuditReaderFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -64,6 +68,23 @@ class ClinicTest {
         // A load that began before the write arrived could put the old name back.
         await().atMost(SOON).until(() -> vets.findAll().get(0).name.equals("Leary"));
         await().atMost(SOON).untilAsserted(() -> assertThat(directory.names()).containsExactly("Leary"));
+    }
+
+    @Test
+    void historyIsInOrder(@Autowired EntityManager entities) {
+        List<String> names = List.of("Adams", "Baker", "Clark", "Dunn");
+        AuditedOwner owner = new AuditedOwner();
+        for (String name : names) {
+            owner.lastName = name;
+            owner.id = transactions.execute(status -> entities.merge(owner)).id;
+        }
+
+        transactions.executeWithoutResult(status -> {
+            AuditReader audit = AuditReaderFactory.get(entities);
+            assertThat(audit.getRevisions(AuditedOwner.class, owner.id))
+                    .map(revision -> audit.find(AuditedOwner.class, owner.id, revision).lastName)
+                    .isEqualTo(names);
+        });
     }
 
     private long register(String name, String address) {

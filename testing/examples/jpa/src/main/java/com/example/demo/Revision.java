@@ -1,0 +1,3 @@
+package com.example.demo;
+
+// @block docs/guides/porting-jpa.md java `class Revision {`

@@ -1,0 +1,1 @@
+-- @block docs/guides/porting-jpa.md sql `CREATE TABLE revinfo`
