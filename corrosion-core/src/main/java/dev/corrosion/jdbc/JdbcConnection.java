@@ -189,7 +189,7 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
     private Statement prepareStatement(@Nullable Object[] args) throws SQLException {
         String text = argument(args, 0, String.class);
         if (ExposedKeys.areAskedFor(text)) {
-            return JdbcStatement.selecting(this, lastKeys).proxy();
+            return ExposedKeys.guarded(JdbcStatement.selecting(this, lastKeys).proxy());
         }
         JdbcSql sql = JdbcSql.parse(text);
         if (args.length > 2) {

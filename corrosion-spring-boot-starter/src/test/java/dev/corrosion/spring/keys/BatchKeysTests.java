@@ -24,6 +24,7 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.apache.ibatis.transaction.jdbc.JdbcTransactionFactory;
+import org.jetbrains.exposed.dao.id.IntIdTable;
 import org.jetbrains.exposed.dao.id.LongIdTable;
 import org.jetbrains.exposed.sql.Column;
 import org.jetbrains.exposed.sql.Database;
@@ -103,10 +104,8 @@ class BatchKeysTests {
         return jdbc.queryForList("SELECT id FROM person ORDER BY name", Long.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void exposed(boolean assigned) {
-        Database database = Database.Companion.connect(
+    private static Database exposed() {
+        return Database.Companion.connect(
                 source,
                 connection -> Unit.INSTANCE,
                 null,
@@ -114,11 +113,16 @@ class BatchKeysTests {
                         .findFirst()
                         .orElseThrow(),
                 opened -> new ThreadLocalTransactionManager(opened, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void exposedGetsTheIdsOfItsRows(boolean assigned) {
         LongIdTable people = new LongIdTable("person", "id");
         Column<String> name = people.text("name", null, false);
 
         List<Long> ids = ThreadLocalTransactionManagerKt.transaction(
-                database, transaction -> QueriesKt.batchInsert(people, NAMES, false, true, (row, value) -> {
+                exposed(), transaction -> QueriesKt.batchInsert(people, NAMES, false, true, (row, value) -> {
                             row.set(name, value);
                             if (assigned) {
                                 row.setWithEntityIdValue(people.getId(), 10L * value.charAt(0));
@@ -130,6 +134,17 @@ class BatchKeysTests {
                         .toList());
 
         assertThat(ids).hasSize(3).isEqualTo(stored());
+    }
+
+    @Test
+    void exposedGetsNoTruncatedId() {
+        IntIdTable people = new IntIdTable("person", "id");
+
+        assertThatThrownBy(() -> ThreadLocalTransactionManagerKt.transaction(
+                        exposed(), transaction -> QueriesKt.insertAndGetId(people, (table, row) -> Unit.INSTANCE)
+                                .getValue()))
+                .hasMessageContaining("LongIdTable");
+        assertThat(stored()).isEmpty();
     }
 
     @Test
