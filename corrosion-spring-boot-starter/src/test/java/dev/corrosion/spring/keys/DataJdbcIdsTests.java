@@ -32,7 +32,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Spring Data JDBC gets generated ids whole, and the start refuses an entity that cannot take them. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class DataJdbcIdsTests {
 

@@ -190,6 +190,7 @@ class HibernateIdsTests {
     }
 
     @Test
+    @Tag("long")
     void validationAsksForNoTableOfASequence() {
         startAndStop(Map.of(SchemaToolingSettings.HBM2DDL_AUTO, "validate"), Invoice.class);
     }
@@ -220,6 +221,7 @@ class HibernateIdsTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void refusesTheRevisionEntityOfEnvers(boolean nativeId) {
         assertThatThrownBy(() -> startAndStop(
                         Map.of("org.hibernate.envers.use_revision_entity_with_native_id", "" + nativeId), Item.class))
@@ -238,6 +240,7 @@ class HibernateIdsTests {
                 Entities.ByGeneratorOfField.class,
                 Entities.ByPart.class
             })
+    @Tag("long")
     void refusesWhatCountsInATable(Class<?> entity) {
         assertThatThrownBy(() -> startAndStop(Map.of(), entity))
                 .hasMessageContaining(entity.getName() + ".id counts in a table")
@@ -245,6 +248,7 @@ class HibernateIdsTests {
     }
 
     @Test
+    @Tag("long")
     void refusesTheCountedIdsOfACollection() {
         assertThatThrownBy(() -> startAndStop(Map.of(), Entities.WithBag.class))
                 .hasMessageContaining("WithBag.tags counts in a table");
@@ -274,6 +278,7 @@ class HibernateIdsTests {
     }
 
     @Test
+    @Tag("long")
     void leavesOtherDatabasesAlone() {
         DataSource other = new DriverManagerDataSource("jdbc:h2:mem:ids;DB_CLOSE_DELAY=-1");
         Map<String, Object> settings = Map.of(SchemaToolingSettings.HBM2DDL_AUTO, "create-drop");
