@@ -1,1 +1,1 @@
--- @block docs/guides/porting-jpa.md sql `CREATE TABLE owners`
+-- @block docs/guides/porting-jpa.md sql `CREATE TABLE vets`
