@@ -15,6 +15,11 @@ public record ActorVersions(long head, RangeSet gaps) {
         return version <= head && !gaps.contains(version);
     }
 
+    /** Returns the highest version that is applied here; 0 if none is. */
+    public long lastApplied() {
+        return gaps.contains(head) ? gaps.ranges().get(gaps.ranges().size() - 1).first() - 1 : head;
+    }
+
     /** Returns the highest version up to which all are applied here. */
     public long prefix() {
         return gaps.isEmpty() ? head : gaps.ranges().get(0).first() - 1;

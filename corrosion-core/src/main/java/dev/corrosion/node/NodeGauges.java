@@ -33,7 +33,7 @@ final class NodeGauges {
         this.survey = survey;
     }
 
-    /** Returns the metrics, always with the same names and tags. Does not block. */
+    /** Returns the metrics, always with the same names, and with the same tags while the tables stay. Does not block. */
     List<NodeMetric> read() {
         List<NodeMetric> all = new ArrayList<>(parts.context().counters().metrics());
         DatabaseLoad load = parts.context().database().load();
@@ -45,6 +45,10 @@ final class NodeGauges {
         work(all, load);
         sync(all);
         links(all);
+        all.addAll(parts.replication()
+                .applier()
+                .conflicts()
+                .metrics(parts.context().replica().tables()));
         long problems = ActivityReport.problems(parts, load).values().stream()
                 .mapToLong(List::size)
                 .sum();

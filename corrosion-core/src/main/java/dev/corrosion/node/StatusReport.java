@@ -124,6 +124,8 @@ final class StatusReport {
         Instant now = parts.context().clock().instant();
         List<String> warnings = new ArrayList<>();
         parts.context().replica().hidden().tables().forEach(table -> warnings.add(table.describe()));
+        warnings.addAll(parts.context().replica().merges().broken().warnings());
+        warnings.addAll(parts.replication().applier().conflicts().warnings());
         warnings.addAll(parts.replication().applier().rejections());
         Predicate<ActorId> expected = expectedActors(parts);
         versions.forEach((actor, held) -> held.partial().stream()

@@ -4,6 +4,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.RenameColumn;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PresentSchema.Item;
@@ -165,7 +166,8 @@ final class ColumnRenames {
 
     /** Returns the wire names of the removed columns that still have cells. */
     private List<String> parked() throws SQLException {
-        String select = "SELECT DISTINCT cid FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = ? AND cid <> ?";
+        String select = "SELECT DISTINCT cid FROM " + PresentSchema.INTERNAL
+                + "_parked WHERE tbl = ? AND cid <> ? AND NOT " + Share.isShareSql("cid");
         return PlainSql.texts(connection, select, table.name(), Change.SENTINEL);
     }
 

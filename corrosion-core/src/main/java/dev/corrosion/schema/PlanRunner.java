@@ -170,7 +170,7 @@ final class PlanRunner {
         } else if (step instanceof RenameColumn rename) {
             rename(rename);
         } else if (step instanceof AddColumn add) {
-            PlainSql.execute(connection, step.sql());
+            replication.alter(connection, add.table(), step.sql());
             refresh(
                     add.table(),
                     present -> present.with(
@@ -247,7 +247,7 @@ final class PlanRunner {
             noteWrittenCells(rebuild.table());
         }
         try {
-            PlainSql.execute(connection, rebuild.sql());
+            replication.alter(connection, rebuild.table(), rebuild.sql());
         } finally {
             PlainSql.execute(connection, "PRAGMA legacy_alter_table = OFF");
         }

@@ -12,4 +12,7 @@ public interface CorrosionObserver {
      * @param nanos not negative
      */
     void took(Timing what, long nanos);
+
+    /** Called when a counter of a table first counts, since that table may be newer than the observer. Must not block. */
+    default void counted(NodeMetric counter) {}
 }

@@ -1,6 +1,7 @@
 package dev.corrosion;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A counter or gauge of a node.
@@ -9,7 +10,7 @@ import java.util.Map;
  * @param kind behaviour of the value
  * @param unit base unit, such as {@code bytes} or {@code seconds}; empty for counts
  * @param description one line
- * @param tags at most one tag with a few fixed values
+ * @param tags each has a few fixed values, or names a table
  * @param value current value; NaN if unknown
  */
 public record NodeMetric(
@@ -27,13 +28,13 @@ public record NodeMetric(
         tags = Map.copyOf(tags);
     }
 
-    /** Returns the unique id: the name, followed by the tag in braces if there is one. */
+    /** Returns the unique id: the name, followed by the tags in braces if it has any. */
     public String id() {
         return id(name, tags);
     }
 
     /** Returns the id for a name and tags. */
     public static String id(String name, Map<String, String> tags) {
-        return tags.isEmpty() ? name : name + tags;
+        return tags.isEmpty() ? name : name + new TreeMap<>(tags);
     }
 }

@@ -2,9 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.HiddenTable;
-import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.internal.NodeLog;
-import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -13,12 +11,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Rows that do not fit their table on this node (rules A3, M16). All changes of such a row are in {@link ParkedChanges}, so
@@ -38,15 +33,6 @@ public final class HiddenRows {
 
     /** Earlier releases create this table whenever they open the file, and do not maintain {@link #TABLE}. */
     private static final String EARLIER = InternalTables.PREFIX + "unfit";
-
-    /** Rows of a table whose reasons are reported. */
-    private static final int MAX_SAMPLED = 1000;
-
-    /** Reasons and keys that are reported for a table. */
-    private static final int MAX_NAMED = 3;
-
-    /** Length of a reason or key that is reported. */
-    private static final int MAX_TEXT = 200;
 
     private final WriterConnection writer;
     private final ReplicatedTables catalog;
@@ -122,7 +108,7 @@ public final class HiddenRows {
     }
 
     private void add(String table, byte[] pk, String reason) throws SQLException {
-        update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, Texts.shortened(reason, MAX_TEXT));
+        update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, RowList.shortened(reason));
     }
 
     void remove(String table, byte[] pk) throws SQLException {
@@ -180,29 +166,12 @@ public final class HiddenRows {
 
     private HiddenTable read(String table) throws SQLException {
         PreparedStatements statements = writer.statements();
-        String from = " FROM " + TABLE + " WHERE tbl = ?";
+        RowList list = RowList.read(statements, TABLE, table);
         return new HiddenTable(
                 table,
-                Objects.requireNonNull(statements.number("SELECT count(*)" + from, table)),
-                statements.list(
-                        "SELECT DISTINCT reason FROM (SELECT reason" + from + " LIMIT " + MAX_SAMPLED + ") LIMIT "
-                                + MAX_NAMED,
-                        row -> row.getString(1),
-                        table),
-                statements.list("SELECT pk" + from + " LIMIT " + MAX_NAMED, row -> key(row.getBytes(1)), table),
+                list.rows(),
+                list.reasons(),
+                list.keys(),
                 catalog.roles(statements).tolerates(table));
-    }
-
-    private static String key(byte[] pk) {
-        try {
-            String values = PackedKey.unpack(pk).stream()
-                    .map(part -> part instanceof byte[] bytes
-                            ? "x'" + HexFormat.of().formatHex(bytes) + "'"
-                            : String.valueOf(part))
-                    .collect(Collectors.joining(", ", "(", ")"));
-            return Texts.shortened(values, MAX_TEXT);
-        } catch (IllegalArgumentException e) {
-            return "a malformed key";
-        }
     }
 }

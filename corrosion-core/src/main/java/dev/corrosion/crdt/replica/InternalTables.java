@@ -43,7 +43,7 @@ final class InternalTables {
     /** Creates missing tables, inside the caller's transaction. */
     static void prepare(Connection connection) throws SQLException {
         PlainSql.execute(connection, CREATE);
-        PlainSql.execute(connection, List.of(IncompleteRows.CREATE, HiddenRows.CREATE));
+        PlainSql.execute(connection, List.of(IncompleteRows.CREATE, HiddenRows.CREATE, BrokenSums.CREATE));
         PlainSql.execute(connection, ParkedChanges.create());
         PlainSql.execute(
                 connection,

@@ -14,4 +14,6 @@ record MergeContext(
         HiddenRows hidden,
         Sums sums,
         DisputedCells disputed,
+        BrokenSums broken,
+        ConflictWatch watch,
         boolean whole) {}

@@ -56,6 +56,7 @@ final class Merger {
         for (int i = 0; i < changes.size(); i++) {
             int index = i;
             apply(changes.get(i), table -> ahead.take(table, index));
+            context.watch().passed(changes.get(i));
         }
         // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
         for (Change change : ofUnknownColumns) {

@@ -1,6 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.Conflict;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
@@ -10,7 +11,9 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes what other nodes have written into the tables. On the writer thread. */
 public final class Merges {
@@ -21,8 +24,11 @@ public final class Merges {
     private final Versions versions;
     private final OwnActor own;
     private final HiddenRows hidden;
+    private final BrokenSums broken;
     private final Sums sums;
     private final DisputedCells disputed = new DisputedCells();
+    private final MergedWrites merged = new MergedWrites();
+    private final UnseenVersions unseen = new UnseenVersions();
 
     Merges(
             WriterConnection writer,
@@ -30,13 +36,15 @@ public final class Merges {
             LocalWrites local,
             Versions versions,
             OwnActor own,
-            HiddenRows hidden) {
+            HiddenRows hidden,
+            BrokenSums broken) {
         this.writer = writer;
         this.catalog = catalog;
         this.local = local;
         this.versions = versions;
         this.own = own;
         this.hidden = hidden;
+        this.broken = broken;
         this.sums = new Sums(writer, catalog, own);
     }
 
@@ -89,9 +97,15 @@ public final class Merges {
         return apply(writer.statements(connection), changes, true, versions.last());
     }
 
-    /** Like {@link #applyVersions}, but the caller must {@link #applySums} before anything else reads or writes the tables. */
-    public MergeResult applyWithoutSums(Connection connection, List<Change> changes) throws SQLException {
-        MergeResult result = mergeChanges(writer.statements(connection), changes, true, versions.last());
+    /**
+     * Like {@link #applyVersions}, but the caller must {@link #applySums} before anything else reads or writes the tables.
+     *
+     * @param changes ones that this node has not merged before
+     * @param conflicts takes each row in which a write is lost
+     */
+    public MergeResult applyWithoutSums(Connection connection, List<Change> changes, Consumer<Conflict> conflicts)
+            throws SQLException {
+        MergeResult result = mergeChanges(writer.statements(connection), changes, true, versions.last(), conflicts);
         return sums.isFull() ? withSums(result) : result;
     }
 
@@ -100,12 +114,24 @@ public final class Merges {
         List<Change> changes = sums.take();
         return changes.isEmpty()
                 ? List.of()
-                : mergeChanges(writer.statements(), changes, true, Long.MAX_VALUE)
+                : mergeChanges(writer.statements(), changes, true, Long.MAX_VALUE, null)
                         .rows();
     }
 
     public DisputedCells disputed() {
         return disputed;
+    }
+
+    public MergedWrites merged() {
+        return merged;
+    }
+
+    public UnseenVersions unseen() {
+        return unseen;
+    }
+
+    public BrokenSums broken() {
+        return broken;
     }
 
     /**
@@ -125,8 +151,9 @@ public final class Merges {
         prepared.get("SAVEPOINT __corrosion_repair").execute();
         local.merging(true);
         try {
-            new RowRepair(prepared, writer.actors(), writable, to.key()).change(from, to);
+            new RowRepair(prepared, writer.actors(), broken, writable, to.key()).change(from, to);
             ParkedChanges.dropRow(prepared, table, to.key().packed(), to.cl() - 1);
+            merged.forgetAll();
             own.noteVersion();
         } catch (SQLException | IllegalArgumentException e) {
             writer.actors().forget();
@@ -148,7 +175,7 @@ public final class Merges {
      * @param minRows see {@link SetMerge#MIN_ROWS}
      */
     public SetMerge inSets(IncompleteRows incomplete, SetMerge.Target target, int minRows) {
-        return new SetMerge(writer, catalog, local, own, incomplete, target, minRows);
+        return new SetMerge(this, writer, catalog, local, own, incomplete, target, minRows);
     }
 
     /** Forgets the cached numbers of actors, after the caller has rolled back to a savepoint of its own. */
@@ -181,6 +208,7 @@ public final class Merges {
                 local.merging(false);
             }
             clock.delete();
+            broken.review(writable, pk, false);
         }
         ParkedChanges.dropRow(prepared, table, pk, cl);
         hidden.remove(table, pk);
@@ -217,7 +245,7 @@ public final class Merges {
 
     private MergeResult apply(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
             throws SQLException {
-        return withSums(mergeChanges(prepared, changes, whole, ownVersion));
+        return withSums(mergeChanges(prepared, changes, whole, ownVersion, null));
     }
 
     private MergeResult withSums(MergeResult result) throws SQLException {
@@ -229,12 +257,18 @@ public final class Merges {
                         Stream.concat(result.rows().stream(), summed.stream()).toList());
     }
 
-    private MergeResult mergeChanges(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
+    private MergeResult mergeChanges(
+            PreparedStatements prepared,
+            List<Change> changes,
+            boolean whole,
+            long ownVersion,
+            @Nullable Consumer<Conflict> conflicts)
             throws SQLException {
         local.merging(true);
         try {
+            ConflictWatch watch = new ConflictWatch(merged, unseen, own, conflicts);
             Merger merger = new Merger(
-                    new MergeContext(prepared, writer.actors(), hidden, sums, disputed, whole),
+                    new MergeContext(prepared, writer.actors(), hidden, sums, disputed, broken, watch, whole),
                     catalog,
                     own.id(),
                     ownVersion);

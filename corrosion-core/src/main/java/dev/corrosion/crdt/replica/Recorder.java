@@ -30,14 +30,22 @@ public final class Recorder {
     private final LocalWrites local;
     private final Versions versions;
     private final OwnActor own;
+    private final BrokenSums broken;
     private final VersionSizes sizes = new VersionSizes();
 
-    Recorder(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, Versions versions, OwnActor own) {
+    Recorder(
+            WriterConnection writer,
+            ReplicatedTables catalog,
+            LocalWrites local,
+            Versions versions,
+            OwnActor own,
+            BrokenSums broken) {
         this.writer = writer;
         this.catalog = catalog;
         this.local = local;
         this.versions = versions;
         this.own = own;
+        this.broken = broken;
     }
 
     /**
@@ -119,6 +127,12 @@ public final class Recorder {
         }
         Set<String> tables = new HashSet<>();
         local.tables().forEach(table -> tables.add(catalog.get(table).name()));
+        for (String table : tables) {
+            if (local.hasMoved()) {
+                broken.refuseMoved(table, own.number(), local.version());
+            }
+            broken.reviewVersion(table, own.number(), local.version());
+        }
         return new LocalTransaction(local.version(), tables);
     }
 

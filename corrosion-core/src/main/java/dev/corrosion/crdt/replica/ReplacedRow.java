@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.Share;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ public record ReplacedRow(String table, byte[] pk, StoredRow row) {
 
     private static boolean losesValue(StoredRow row, Change sentinel, List<Change> following) {
         Map<String, Cell> lost = new HashMap<>(row.cells());
+        lost.keySet().removeIf(Share::isShare); // their sums are in the cells
         for (Change change : following) {
             if (!change.table().equals(sentinel.table()) || !Arrays.equals(change.pk(), sentinel.pk())) {
                 break;

@@ -28,6 +28,7 @@ public final class Replica implements ConnectionSetup {
     private final ReplicatedTables catalog = new ReplicatedTables(foreignKeys);
     private final HiddenRows hidden = new HiddenRows(writer, catalog);
     private final LocalWrites local = new LocalWrites(catalog, hidden);
+    private final BrokenSums broken = new BrokenSums(writer, catalog, local);
     private final Versions versions = new Versions();
     private final KeyClock keys = new KeyClock();
     private final OwnActor own;
@@ -60,8 +61,8 @@ public final class Replica implements ConnectionSetup {
     private Replica(Supplier<ActorId> newActor, boolean keepIdentity, boolean offline) {
         this.own = new OwnActor(writer, versions, newActor);
         this.increments = new LocalIncrements(writer, catalog, local, own);
-        this.recorder = new Recorder(writer, catalog, local, versions, own);
-        this.merges = new Merges(writer, catalog, local, versions, own, hidden);
+        this.recorder = new Recorder(writer, catalog, local, versions, own, broken);
+        this.merges = new Merges(writer, catalog, local, versions, own, hidden, broken);
         this.schema = new SchemaChanges(writer, catalog, local, own, merges, hidden);
         this.keepIdentity = keepIdentity;
         this.offline = offline;
@@ -134,6 +135,8 @@ public final class Replica implements ConnectionSetup {
                 own.identify(connection, keepIdentity, offline);
                 catalog.load(connection, own.number());
                 keys.load(connection);
+                merges.merged().load(connection);
+                broken.load();
                 PlainSql.execute(connection, "COMMIT");
             } catch (Throwable e) {
                 PlainSql.rollBackAfter(connection, e);
@@ -159,6 +162,9 @@ public final class Replica implements ConnectionSetup {
         keys.load(connection);
         hidden.changed();
         hidden.publish();
+        merges.merged().forgetAll();
+        broken.load();
+        broken.publish();
     }
 
     /** Updates the state after a COMMIT. Called by {@link dev.corrosion.store.Database}. */
@@ -170,6 +176,7 @@ public final class Replica implements ConnectionSetup {
         keys.committed();
         writer.statements().enlarge(Math.min(STATEMENTS_PER_TABLE * tables().size(), MAX_STATEMENTS));
         hidden.publish();
+        broken.publish();
     }
 
     /** Updates the state after a ROLLBACK. Called by {@link dev.corrosion.store.Database}. */
@@ -210,6 +217,7 @@ public final class Replica implements ConnectionSetup {
     public void closing(Connection connection) throws SQLException {
         InternalTables.putMeta(connection, Identity.VERSION, versions.committed());
         keys.closing(connection);
+        merges.merged().closing(connection);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.CellName;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.TouchedRow;
@@ -11,10 +12,8 @@ import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +43,7 @@ final class RowMerge {
     private final ClockTables clock;
     private final RowClock row;
     private final boolean whole;
+    private final RowConflict conflict;
 
     private @Nullable Map<String, @Nullable Object> stored;
     private boolean delete;
@@ -63,6 +63,9 @@ final class RowMerge {
 
     private boolean touched;
     private boolean removed;
+
+    /** Whether the row was written although a sum breaks a CHECK. */
+    private boolean unchecked;
 
     /** Stored changes of the row if it was hidden. */
     private List<Change> taken = List.of();
@@ -85,19 +88,30 @@ final class RowMerge {
         this.hidden = context.hidden();
         this.pk = pk;
         this.row = row;
+        this.conflict = new RowConflict(
+                context.watch(), table, pk, row, column -> stored(table.names().local(column)));
         this.existed = row.causalLength() % 2 == 1;
         this.earliestLife = Math.max(1, row.causalLength());
         if (row.isHidden()) {
             superseded = IncompleteRows.contains(statements, table.name(), pk);
             taken = superseded ? List.of() : hidden.take(table, pk, row.life());
             for (Change change : taken) {
-                apply(change);
+                merge(change, false);
             }
         }
     }
 
     /** Applies a change. Returns whether it had an effect worth forwarding. */
     boolean apply(Change change) throws SQLException {
+        long life = row.causalLength();
+        conflict.before(change);
+        boolean applied = merge(change, true);
+        conflict.after(change, life);
+        return applied;
+    }
+
+    /** @param isReceived false for a change that was stored with the hidden row */
+    private boolean merge(Change change, boolean isReceived) throws SQLException {
         if (superseded) {
             return ParkedChanges.keep(statements, actors, change);
         }
@@ -134,7 +148,7 @@ final class RowMerge {
         if (change.cl() > local && (local > 0 || change.cl() > 1)) {
             // The real sentinel may arrive later; until then, and permanently, this change replaces it.
             revive(stamp(change, change.cl()));
-        } else if (change.cl() == local && !beats(change, row.cell(id))) {
+        } else if (change.cl() == local && !beats(change, id, isReceived)) {
             return false;
         }
         values.put(table.names().local(change.cid()), change.val());
@@ -158,6 +172,9 @@ final class RowMerge {
 
     /** Makes the row of a cell exist, although the table cannot take the cell. That cell need not be of the insert. */
     void imply(Change cell) throws SQLException {
+        if (Share.isShare(cell.cid())) {
+            conflict.noteShare();
+        }
         earliestLife = Math.min(earliestLife, cell.cl());
         if (superseded || cell.cl() != row.causalLength()) {
             apply(cell.asSentinel());
@@ -201,7 +218,8 @@ final class RowMerge {
                 colVersion, actors.number(change.site()), change.dbVersion(), change.seq(), Timestamp.of(change.ts()));
     }
 
-    private boolean beats(Change change, @Nullable Stamp mine) throws SQLException {
+    private boolean beats(Change change, int id, boolean isReceived) throws SQLException {
+        Stamp mine = row.cell(id);
         if (mine == null) {
             return true;
         }
@@ -218,6 +236,9 @@ final class RowMerge {
         boolean wins = ConflictOrder.beats(stamp, change.val(), record, value);
         if (wins != ConflictOrder.beatsByVersion(stamp, change.val(), record, value)) {
             context.disputed().add(CellName.of(change), change.cl(), Math.max(change.colVersion(), mine.colVersion()));
+        }
+        if (isReceived) {
+            conflict.meet(change, id, mine, change.site().equals(writer), wins);
         }
         return wins;
     }
@@ -269,6 +290,8 @@ final class RowMerge {
         } else {
             hide(refusal);
         }
+        context.broken().review(table, pk, unchecked);
+        conflict.report();
         if (last == null || !(refusal == null ? touched : removed)) {
             return null;
         }
@@ -316,42 +339,37 @@ final class RowMerge {
     }
 
     private @Nullable String upsert() throws SQLException {
-        return refusalOf(table.upsert(statements, key, values));
-    }
-
-    /** Runs a write, and returns why the table refuses it, or null. */
-    private @Nullable String refusalOf(PreparedStatement sql) throws SQLException {
         try {
-            touched |= sql.executeUpdate() > 0;
+            upsertOrFail();
             return null;
         } catch (SQLException e) {
-            if (!whole || !SqlErrors.isCausedByRow(e)) {
-                throw e;
-            }
-            return SqlErrors.reason(e);
+            return refusal(e);
         }
+    }
+
+    private void upsertOrFail() throws SQLException {
+        touched |= table.upsert(statements, key, values).executeUpdate() > 0;
+    }
+
+    /** Returns why the table refuses the row, and throws any other failure. */
+    private String refusal(SQLException failure) throws SQLException {
+        if (!whole || !SqlErrors.isCausedByRow(failure)) {
+            throw failure;
+        }
+        return SqlErrors.reason(failure);
     }
 
     /** N6: writes the row although the sum of an incremented cell breaks a CHECK. Returns why the table refuses it all the same, or null. */
     private @Nullable String upsertSums(String refusal) throws SQLException {
-        List<String> others = new ArrayList<>();
-        for (String column : table.columns()) {
-            Stamp cell = row.cell(Objects.requireNonNull(clock.id(table.names().wire(column))));
-            if (cell == null || !cell.ts().hasBase()) {
-                others.add(column);
-            }
-        }
-        if (others.size() == table.columns().size()) {
-            return refusal;
-        }
-        String unchecked;
-        statements.update("PRAGMA ignore_check_constraints = ON");
         try {
-            unchecked = upsert();
-        } finally {
-            statements.update("PRAGMA ignore_check_constraints = OFF");
+            if (!context.broken().write(table, key, row, this::upsertOrFail)) {
+                return refusal;
+            }
+            unchecked = true;
+            return null;
+        } catch (SQLException e) {
+            return refusal(e);
         }
-        return unchecked != null ? unchecked : refusalOf(statements.bound(table.check(others), key));
     }
 
     /** Adds the other values of the row in the table, and returns whether there are any. */

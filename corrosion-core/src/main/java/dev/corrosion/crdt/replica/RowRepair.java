@@ -5,6 +5,7 @@ import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,14 +18,18 @@ final class RowRepair {
 
     private final PreparedStatements statements;
     private final Actors actors;
+    private final BrokenSums broken;
     private final UserTable table;
     private final List<@Nullable Object> key;
     private final RowClock clock;
+    private boolean unchecked;
 
     /** @throws IllegalArgumentException if the key is malformed */
-    RowRepair(PreparedStatements statements, Actors actors, UserTable table, RowKey key) throws SQLException {
+    RowRepair(PreparedStatements statements, Actors actors, BrokenSums broken, UserTable table, RowKey key)
+            throws SQLException {
         this.statements = statements;
         this.actors = actors;
+        this.broken = broken;
         this.table = table;
         this.key = PackedKey.unpack(key.packed());
         this.clock = new RowClock(statements, table.clock(), this.key, true);
@@ -47,6 +52,7 @@ final class RowRepair {
             clock.bury(stamp(Objects.requireNonNull(to.sentinel())));
         }
         clock.store();
+        broken.review(table, to.key().packed(), unchecked);
     }
 
     private void revive(RowState from, RowState to) throws SQLException {
@@ -77,7 +83,19 @@ final class RowRepair {
             }
         }
         if (made || !values.isEmpty()) {
-            table.upsert(statements, key, values).executeUpdate();
+            upsert(values);
+        }
+    }
+
+    private void upsert(Map<String, @Nullable Object> values) throws SQLException {
+        BrokenSums.Write upsert = () -> table.upsert(statements, key, values).executeUpdate();
+        try {
+            upsert.run();
+        } catch (SQLException e) {
+            if (!SqlErrors.isCausedByRow(e) || !broken.write(table, key, clock, upsert)) {
+                throw e;
+            }
+            unchecked = true;
         }
     }
 

@@ -48,6 +48,9 @@ final class RowSet {
 
     private long bytes;
 
+    /** The actor and the version after which its writes send their rows to the merge of single rows; empty if none do. */
+    private List<Long> unseen = List.of();
+
     /** @param first rows that are alike */
     RowSet(PreparedStatements statements, List<PlainRow> first, SetMerge.Target target) throws SQLException {
         this.statements = statements;
@@ -87,6 +90,15 @@ final class RowSet {
 
     long bytes() {
         return bytes;
+    }
+
+    Change sample() {
+        return sample.first();
+    }
+
+    /** Merges those rows singly that an actor has updated after a version, so that their conflicts are counted. */
+    void leaveOut(long actor, long version) {
+        unseen = List.of(actor, version);
     }
 
     /** Adds a row, unless it does not belong to this set. */
@@ -162,6 +174,9 @@ final class RowSet {
                     sql.removeConflictingLives(),
                     row -> conflicts.set(row.getInt(1) - 1),
                     collected.floor(table.name()));
+        }
+        if (!unseen.isEmpty() && statements.exists(sql.selectUpdate(), unseen.toArray())) {
+            statements.forEach(sql.removeUpdated(), row -> conflicts.set(row.getInt(1) - 1), unseen.toArray());
         }
         int rows = staged.size() - conflicts.cardinality();
         if (rows > 0) {

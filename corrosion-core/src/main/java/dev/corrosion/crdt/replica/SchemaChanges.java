@@ -1,9 +1,11 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -75,7 +77,13 @@ public final class SchemaChanges {
 
     /** Refreshes a table whose columns have these wire names now. */
     public void refresh(Connection connection, String table, WireNames names) throws SQLException {
+        List<String> dropped = new ArrayList<>(catalog.get(table).wireColumns());
         catalog.refresh(connection, table, names);
+        dropped.removeAll(catalog.get(table).wireColumns());
+        if (!dropped.isEmpty()) {
+            own.noteVersion();
+            DroppedShares.delete(writer.statements(), table, dropped);
+        }
         parked().restore(catalog.get(table));
         finishSchema(connection);
     }
@@ -96,6 +104,8 @@ public final class SchemaChanges {
      */
     public void drop(Connection connection, String table) throws SQLException {
         own.noteVersion();
+        DroppedShares.delete(writer.statements(), table, catalog.get(table).wireColumns());
+        merges.broken().removeAll(table);
         writer.statements(connection).close();
         catalog.remove(connection, table);
         hidden.removeAll(table);
@@ -112,6 +122,11 @@ public final class SchemaChanges {
         return catalog.writable(writer.statements(), table) != null;
     }
 
+    /** Runs statements that copy or test the rows of a table. Sums that already break a CHECK may go on doing so (N6). */
+    public void alter(Connection connection, String table, List<String> sql) throws SQLException {
+        merges.broken().alter(connection, table, () -> PlainSql.execute(connection, sql));
+    }
+
     /** Returns the way between the tables and the changes that are stored beside them. */
     public ParkedRows parked() {
         return merges.parked();
@@ -122,6 +137,7 @@ public final class SchemaChanges {
      * Corrosion may have written the file.
      */
     public void retryHidden() throws SQLException {
+        merges.broken().reviewAll();
         for (String table : hidden.takeDoubtful()) {
             if (isReplicated(table)) {
                 parked().restore(catalog.get(table));

@@ -39,6 +39,7 @@ public final class SetMerge {
         void touchedMany(String table);
     }
 
+    private final Merges merges;
     private final PreparedStatements statements;
     private final ReplicatedTables catalog;
     private final Actors actors;
@@ -61,6 +62,7 @@ public final class SetMerge {
     private List<Change> row = new ArrayList<>();
 
     SetMerge(
+            Merges merges,
             WriterConnection writer,
             ReplicatedTables catalog,
             LocalWrites local,
@@ -68,6 +70,7 @@ public final class SetMerge {
             IncompleteRows incomplete,
             Target target,
             int minRows) {
+        this.merges = merges;
         this.statements = writer.statements();
         this.actors = writer.actors();
         this.catalog = catalog;
@@ -162,7 +165,14 @@ public final class SetMerge {
         RowSet ended = set;
         if (ended != null) {
             set = null;
+            Change sample = ended.sample();
+            long seen = merges.unseen().lastSeenBy(sample);
+            if (seen < own.version()) {
+                ended.leaveOut(own.number(), seen);
+            }
             ended.merge(actors, collected, local);
+            merges.merged().addMany(sample);
+            merges.broken().reviewVersion(sample.table(), actors.number(sample.site()), sample.dbVersion());
             own.noteVersion(); // its last records may have been replaced
             for (Change sentinel : ending) {
                 ParkedChanges.dropRow(statements, sentinel.table(), sentinel.pk(), sentinel.cl() - 1);

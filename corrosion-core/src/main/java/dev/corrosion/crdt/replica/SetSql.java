@@ -97,6 +97,19 @@ final class SetSql {
         return remove("IS NOT NULL", "(r.cl >= " + CL + " OR r.actor IS NULL OR (r.cl % 2 = 0 AND " + CL + " <= ?1))");
     }
 
+    /** Selects a cell that an actor has updated after a version, which are the parameters. */
+    String selectUpdate() {
+        return "SELECT 1 FROM " + clock.cells() + " WHERE actor = ?1 AND version > ?2 LIMIT 1";
+    }
+
+    /** Removes the rows that have such a cell, and selects their positions. */
+    String removeUpdated() {
+        return remove(
+                "IS NOT NULL",
+                "EXISTS (SELECT 1 FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "r.")
+                        + " AND +c.actor = ?1 AND c.version > ?2)");
+    }
+
     private String remove(String test, String condition) {
         return "DELETE" + fromSorted + " WHERE (SELECT 1 FROM " + clock.rows() + " r WHERE "
                 + clock.sameKeys("r.", "+s.") + " AND " + condition + ") " + test + " RETURNING position";

@@ -111,10 +111,15 @@ final class UserTable {
 
     /** Returns an UPDATE of a row that changes nothing, and makes SQLite test the constraints of its key and of these columns. */
     String check(List<String> columns) {
+        return check(columns, Sql.equalTo(table.key()));
+    }
+
+    /** Returns the same for the rows that meet a condition. */
+    String check(List<String> columns, String condition) {
         List<String> all = Stream.concat(table.key().stream(), columns.stream()).toList();
         return "UPDATE OR ABORT " + SqlNames.quote(table.name()) + " SET "
                 + Sql.list(all, column -> SqlNames.quote(column) + " = " + SqlNames.quote(column)) + " WHERE "
-                + Sql.equalTo(table.key());
+                + condition;
     }
 
     String selectCollected() {

@@ -73,8 +73,7 @@ public final class AntiEntropy {
         this.progress = progress;
         this.server = new SyncServer(
                 context, readers, bandwidth, horizons, snapshots, replication.applier()::peerHolds, holdBack, progress);
-        this.tables =
-                new TableExchange(context, members, guard, subscriptions, replication.priority(), progress, readers);
+        this.tables = new TableExchange(context, members, guard, subscriptions, replication, progress, readers);
         this.choice = new SnapshotChoice(
                 context, members, policy, replication.writer(), peer -> client().lacking(peer), this::replaceDatabase);
         SnapshotRecovery recovery =

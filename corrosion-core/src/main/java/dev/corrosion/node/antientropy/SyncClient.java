@@ -3,6 +3,7 @@ package dev.corrosion.node.antientropy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
+import dev.corrosion.crdt.replica.UnseenVersions;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
@@ -75,6 +76,7 @@ public final class SyncClient {
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
     private final LedgerDifference difference;
+    private final UnseenVersions unseen;
     private final VersionFetcher fetcher;
     private final MemberView members;
     private final Timers<SyncEvent> timers;
@@ -113,6 +115,7 @@ public final class SyncClient {
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
         this.rows = rows;
+        this.unseen = context.replica().merges().unseen();
         this.horizons = horizons;
         this.counters = context.counters();
         this.choice = choice;
@@ -369,6 +372,12 @@ public final class SyncClient {
         Map<ActorId, RangeSet> lacking = difference.lacking(compare.peer(), found.holds());
         if (!holdBack.versions().isEmpty()) {
             queue.submit(difference.shown(compare.task(), compare.peer(), found.holds(), found.consistent()));
+        }
+        if (lacking.keySet().equals(Set.of(compare.peer()))) {
+            unseen.compared(
+                    compare.peer(),
+                    found.ledger().apply(compare.peer()).head(),
+                    found.ledger().apply(self).lastApplied());
         }
         rows.ask(compare.address());
         Long askedAt = running.get(compare.task());

@@ -4,7 +4,9 @@ import dev.corrosion.ActorId;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.QueuedLog;
+import dev.corrosion.node.replication.Conflicts;
 import dev.corrosion.node.replication.PriorityTables;
+import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -67,6 +69,7 @@ public final class TableExchange {
     private final WriteGuard guard;
     private final Subscriptions subscriptions;
     private final PriorityTables priority;
+    private final Conflicts lostWrites;
     private final RateLimitedLog warnings;
     private final SyncProgress progress;
     private final Executor readers;
@@ -107,7 +110,7 @@ public final class TableExchange {
             MemberView members,
             WriteGuard guard,
             Subscriptions subscriptions,
-            PriorityTables priority,
+            Replication replication,
             SyncProgress progress,
             Executor readers) {
         this.readers = readers;
@@ -117,12 +120,14 @@ public final class TableExchange {
         this.members = members;
         this.guard = guard;
         this.subscriptions = subscriptions;
-        this.priority = priority;
+        this.priority = replication.priority();
+        this.lostWrites = replication.applier().conflicts();
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.known = context.database().read(ClusterTables::read);
         this.shared = known;
         priority.set(known.withPriority());
         subscriptions.libraryTables(known.ofLibraries());
+        lostWrites.libraryTables(known.ofLibraries());
         members.addListener(this::memberChanged);
     }
 
@@ -529,6 +534,7 @@ public final class TableExchange {
             shared = now.without(late.withheld());
             priority.set(now.withPriority());
             subscriptions.libraryTables(now.ofLibraries());
+            lostWrites.libraryTables(now.ofLibraries());
             state++;
         }
         logConflicts();

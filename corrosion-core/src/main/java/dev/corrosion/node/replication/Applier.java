@@ -77,6 +77,7 @@ public final class Applier {
     private final RateLimitedLog warnings;
     private final HoldBackQueue holdBack;
     private final HoldBackStatus status;
+    private final Conflicts conflicts;
 
     /** Whether a transaction has failed, with which stored parts of held versions may have been lost. */
     private volatile boolean failed;
@@ -103,6 +104,8 @@ public final class Applier {
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, counters.timings::now);
         this.holdBack = new HoldBackQueue(counters.timings.now());
         this.status = new HoldBackStatus(counters.timings::now);
+        this.conflicts = new Conflicts(counters.timings);
+        replica.merges().merged().limitTo(clock.millis());
     }
 
     /** Names what saves the rows that raised ones replace, before the commit. Call it before the node starts. */
@@ -153,6 +156,7 @@ public final class Applier {
     private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, Method method) throws SQLException {
         ApplyTransaction transaction = new ApplyTransaction(
                 connection, replica.merges(), replica.statements(), ledger, rejections, method == Method.SAVEPOINTS);
+        replica.merges().merged().limitTo(clock.millis());
         if (method == Method.SETS) {
             transaction.useSets();
         }
@@ -217,6 +221,7 @@ public final class Applier {
         counters.versionsApplied.add(done.versions);
         counters.versionsOutOfOrder.add(Math.max(done.outOfOrder, Math.min(done.versions, done.incomplete.added())));
         counters.changesApplied.add(done.changes);
+        done.conflicts.forEach(conflicts::add);
         measure(done.authored);
         listener.applied(done.commit);
         outcome.lacking.forEach(peer -> listener.versionsMissing(new SyncEvent.LackNoticed(peer)));
@@ -271,6 +276,7 @@ public final class Applier {
 
     private Outcome mergeAhead(Connection connection, Collection<PendingVersion> versions, HoldBackQueue own)
             throws SQLException {
+        replica.merges().merged().limitTo(clock.millis());
         Outcome outcome = new Outcome(
                 new ApplyTransaction(connection, replica.merges(), replica.statements(), ledger, rejections, false));
         for (PendingVersion version : versions) {
@@ -305,10 +311,15 @@ public final class Applier {
     /** Reads what depends on the content of the database, after it was replaced. Writer thread. */
     public void contentReplaced() throws SQLException {
         rejections.clear(); // the new content may have them
+        replica.merges().merged().limitTo(clock.millis());
         holdBack.dropFetched();
         status.update(holdBack);
         listener.versionsMissing(new SyncEvent.Held(status.versions(), List.of()));
         status.update(HoldBackStatus.Incomplete.read(replica.statements()));
+    }
+
+    public Conflicts conflicts() {
+        return conflicts;
     }
 
     public HoldBackStatus holdBack() {

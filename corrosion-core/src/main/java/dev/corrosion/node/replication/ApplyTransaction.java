@@ -3,6 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.Conflict;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.TouchedRow;
@@ -57,6 +58,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     final Map<VersionId, MergeException> rejected = new LinkedHashMap<>();
     final List<Authored> authored = new ArrayList<>();
     final List<ReplacedRow> replaced = new ArrayList<>();
+    final Map<Conflict, Long> conflicts = new LinkedHashMap<>();
     long versions;
     long outOfOrder;
     long changes;
@@ -235,7 +237,9 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     private void mergeChanges(List<Change> admitted) throws SQLException {
         replaced.addAll(merges.replacedBy(connection, admitted));
-        merges.applyWithoutSums(connection, admitted).rows().forEach(commit::add);
+        merges.applyWithoutSums(connection, admitted, conflict -> conflicts.merge(conflict, 1L, Long::sum))
+                .rows()
+                .forEach(commit::add);
     }
 
     /** Ends the merges. A cell is added up once, however many of its increments have arrived. */
@@ -263,6 +267,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         }
         MergeException failure = null;
         int rows = commit.size();
+        Map<Conflict, Long> counted = new LinkedHashMap<>(conflicts);
         statements.get("SAVEPOINT __corrosion_version").execute();
         try {
             step.run();
@@ -270,6 +275,8 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             statements.get("ROLLBACK TO __corrosion_version").execute();
             merges.mergeUndone();
             commit.truncate(rows);
+            conflicts.clear();
+            conflicts.putAll(counted);
             failure = e;
         }
         statements.get("RELEASE __corrosion_version").execute();

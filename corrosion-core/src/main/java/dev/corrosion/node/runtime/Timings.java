@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionObserver;
 import dev.corrosion.NodeActivity;
+import dev.corrosion.NodeMetric;
 import dev.corrosion.Operations;
 import dev.corrosion.Timing;
 import dev.corrosion.internal.QueuedLog;
@@ -47,6 +48,17 @@ public final class Timings {
         for (CorrosionObserver observer : observers) {
             try {
                 observer.took(what, duration);
+            } catch (RuntimeException e) {
+                log.warn("An observer of the node failed", e);
+            }
+        }
+    }
+
+    /** Tells the observers of a counter that has counted for the first time. */
+    public void announce(NodeMetric counter) {
+        for (CorrosionObserver observer : observers) {
+            try {
+                observer.counted(counter);
             } catch (RuntimeException e) {
                 log.warn("An observer of the node failed", e);
             }

@@ -4,6 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.internal.FileMode;
@@ -106,7 +107,7 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
         }
         List<String> names = new ArrayList<>(table.names().wire(table.key()));
         List<@Nullable Object> values = new ArrayList<>(key);
-        for (Map.Entry<String, Cell> cell : row.cells().entrySet()) {
+        for (Map.Entry<String, Cell> cell : values(row)) {
             if (present.add(cell.getKey())) {
                 out.update("ALTER TABLE " + name + " ADD COLUMN " + SqlNames.quote(cell.getKey()));
             }
@@ -116,6 +117,13 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
         out.update(
                 "INSERT INTO " + name + " (" + Sql.names(names) + ") VALUES (" + Sql.placeholders(names.size()) + ")",
                 values.toArray());
+    }
+
+    /** Returns the cells without the shares, whose sums they contain. */
+    private static List<Map.Entry<String, Cell>> values(StoredRow row) {
+        return row.cells().entrySet().stream()
+                .filter(cell -> !Share.isShare(cell.getKey()))
+                .toList();
     }
 
     /** The columns keep their defaults, which a row shows if it is older than they are. */
@@ -145,7 +153,7 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
     private void park(String table, byte[] pk, StoredRow row) throws SQLException, IOException {
         String insert = "INSERT OR REPLACE INTO " + PARKED + " VALUES (?, ?, ?, ?, ?, ?)";
         open().update(insert, table, pk, Change.SENTINEL, null, row.cl(), row.cl());
-        for (Map.Entry<String, Cell> entry : row.cells().entrySet()) {
+        for (Map.Entry<String, Cell> entry : values(row)) {
             Cell cell = entry.getValue();
             open().update(insert, table, pk, entry.getKey(), cell.value(), cell.colVersion(), row.cl());
         }

@@ -117,6 +117,26 @@ class TableMoveTest {
     }
 
     @Test
+    void movesSumsUnlessTheyBreakACheck() {
+        a.schema = b.schema = "CREATE TABLE orders (id INTEGER PRIMARY KEY, item INTEGER CHECK (item >= 0));";
+        shop.startGlobal(a);
+        shop.startGlobal(b);
+        shop.cluster.write(a, "INSERT INTO orders VALUES (6, 5), (7, 1)");
+        world.cutOff(a);
+        world.write(a, "UPDATE orders SET item = item - 1");
+        world.write(b, "UPDATE orders SET item = item - 1");
+        world.links.heal();
+        shop.run(20);
+        shop.cluster.stop(b);
+        assertThat(shop.refusal(a, MOVE)).contains("the key [7]", "item >= 0", "Correct the row");
+
+        formerly("UPDATE orders SET item = 0 WHERE id = 7");
+        shop.start(a, MOVE);
+
+        assertThat(read(a, ITEMS)).containsExactly("3", "0");
+    }
+
+    @Test
     void movesAfterIgnore() {
         formerly(orders(100));
         assertThat(shop.refusal(a, REFUSE)).contains("[orders]", "existing-tables=move", "ignore");

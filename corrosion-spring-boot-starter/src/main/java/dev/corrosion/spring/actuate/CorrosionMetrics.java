@@ -1,6 +1,7 @@
 package dev.corrosion.spring.actuate;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionObserver;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Timing;
 import dev.corrosion.internal.DatabaseNames;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -65,15 +68,30 @@ public final class CorrosionMetrics implements MeterBinder {
         RecentMetrics recent = new RecentMetrics(
                 () -> corrosion.operations().metrics(), registry.config().clock());
         bound.add(recent);
-        corrosion.operations().metrics().forEach(metric -> register(metric, database, recent, registry));
+        Set<String> registered = ConcurrentHashMap.newKeySet();
+        for (NodeMetric metric : corrosion.operations().metrics()) {
+            registered.add(metric.id());
+            register(metric, database, recent, registry);
+        }
         Map<Timing, Timer> timers = new EnumMap<>(Timing.class);
         for (Timing timing : Timing.values()) {
             timers.put(timing, timer(timing, database, registry));
         }
-        corrosion.operations().observe((what, nanos) -> {
-            Timer timer = timers.get(what);
-            if (timer != null) {
-                timer.record(nanos, TimeUnit.NANOSECONDS);
+        corrosion.operations().observe(new CorrosionObserver() {
+            @Override
+            public void took(Timing what, long nanos) {
+                Timer timer = timers.get(what);
+                if (timer != null) {
+                    timer.record(nanos, TimeUnit.NANOSECONDS);
+                }
+            }
+
+            @Override
+            public void counted(NodeMetric counter) {
+                // Micrometer warns of a meter that is registered twice.
+                if (registered.add(counter.id())) {
+                    register(counter, database, recent, registry);
+                }
             }
         });
     }

@@ -187,6 +187,23 @@ class ActuateTests {
     }
 
     @Test
+    void tableThatComesLaterGetsItsCounter() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, new MockClock());
+        new CorrosionMetrics(node, Map.of()).bindTo(registry);
+        NodeMetric conflicts =
+                metric("corrosion.conflicts", NodeMetric.Kind.COUNTER, Map.of("table", "phones", "kind", "insert"), 2);
+
+        node.operations.metrics = List.of(conflicts);
+        node.operations.observers.forEach(observer -> observer.counted(conflicts));
+
+        assertThat(registry.get("corrosion.conflicts")
+                        .tag("table", "phones")
+                        .functionCounter()
+                        .count())
+                .isEqualTo(2);
+    }
+
+    @Test
     void durationsAreRecordedInTimers() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         new CorrosionMetrics(node, Map.of()).bindTo(registry);

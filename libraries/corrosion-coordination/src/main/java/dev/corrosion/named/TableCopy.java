@@ -29,9 +29,10 @@ import reactor.core.publisher.Mono;
 /** Copies a table from the global database to a named one, and compares the two in the columns that both have. */
 final class TableCopy {
 
-    /** Selects the values that a node keeps beside a table. */
+    /** Selects the values that a node keeps beside a table, without the shares of increments, whose sums are in the table. */
     private static final String PARKED =
-            " FROM __corrosion_parked p WHERE tbl = ? COLLATE NOCASE AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)";
+            " FROM __corrosion_parked p WHERE tbl = ? COLLATE NOCASE AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)"
+                    + " AND cid NOT GLOB 'corrosion+*'";
 
     private static final String IS_INCOMPLETE =
             "EXISTS (SELECT 1 FROM __corrosion_incomplete i WHERE i.tbl = p.tbl AND i.pk = p.pk)";
@@ -208,17 +209,32 @@ final class TableCopy {
                 + parameters(columns) + " WHERE corrosion_backdate() AND " + NOT_DONE + " ON CONFLICT DO "
                 + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
         Cursor source = new Cursor(global);
-        return Mono.defer(() -> write(
-                        insert,
-                        source.next().stream().filter(isWanted).map(Row::values).toList(),
-                        until))
+        return Mono.defer(() ->
+                        insert(insert, source.next().stream().filter(isWanted).toList(), until))
                 .repeat(source::hasNext)
-                .then()
+                .then();
+    }
+
+    private Mono<Void> insert(String sql, List<Row> rows, String until) {
+        return Mono.defer(() -> write(sql, rows.stream().map(Row::values).toList(), until))
                 .onErrorMap(
-                        e -> e instanceof WriteException
-                                && String.valueOf(e.getMessage())
-                                        .matches("(?is).*(constraint|mismatch|cannot store).*"),
-                        e -> misfit("has a row that is refused here: " + e.getMessage()));
+                        WriteException.class,
+                        e -> String.valueOf(e.getMessage()).matches("(?is).*(constraint|mismatch|cannot store).*")
+                                ? refused(rows, e)
+                                : e);
+    }
+
+    /** A row may also break a CHECK that both tables have, since concurrent increments add up. */
+    private NamedDatabaseException refused(List<Row> rows, WriteException failure) {
+        int index = failure.statementIndex() - 1; // the first statement skips the triggers
+        String row = index >= 0 && index < rows.size()
+                ? " with the key " + Arrays.deepToString(keyOf(rows.get(index)).toArray())
+                : "";
+        return database.refusal(
+                "cannot take the rows of " + table + ", which in the global database has a row" + row
+                        + " that is refused here: " + failure.getMessage(),
+                "Declare the table as it was, and change it in a later release. Correct the row if it breaks that declaration too. If the database "
+                        + database.name() + " refuses that declaration, choose another name for it.");
     }
 
     private Mono<Void> write(String sql, List<List<@Nullable Object>> rows, String until) {
