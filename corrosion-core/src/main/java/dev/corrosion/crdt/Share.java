@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param inherited what it has taken over from earlier shares
  * @param total all increments, including the inherited ones
  * @param written the column version that its last increment gave the cell
+ * @param lineage the last runs that it has taken over, see {@link RunTotals}
  */
-public record Share(String name, SumBase base, long run, Total inherited, Total total, long written) {
+public record Share(String name, SumBase base, long run, Total inherited, Total total, long written, String lineage) {
 
     /** Begins the name of each share. */
     public static final String PREFIX = "corrosion+";
@@ -81,7 +82,7 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
 
     /** Returns null unless a parked cell is a share of this column. */
     public static @Nullable Share parse(String column, String name, @Nullable Object value) {
-        String[] fields = value instanceof String text ? text.split(" ", FIELDS) : new String[0];
+        String[] fields = value instanceof String text ? text.split(" ", FIELDS + 1) : new String[0];
         if (fields.length < FIELDS || name.length() != PREFIX.length() + column.length() + SUFFIX_LENGTH) {
             return null;
         }
@@ -92,7 +93,8 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
                     Long.parseLong(fields[1]),
                     new Total(Long.parseLong(fields[2]), SumBase.number(fields[3])),
                     new Total(Long.parseLong(fields[4]), SumBase.number(fields[5])),
-                    Long.parseLong(fields[6]));
+                    Long.parseLong(fields[6]),
+                    fields.length > FIELDS ? fields[FIELDS] : "");
         } catch (NumberFormatException e) {
             return null;
         }
@@ -113,12 +115,13 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
     public static Share first(String prefix, SumBase base, long run, List<Share> earlier) {
         long last = earlier.isEmpty()
                 ? -1
-                : Long.parseLong(ordinalOf(earlier.get(earlier.size() - 1).name), Character.MAX_RADIX);
-        Total inherited = sum(counting(earlier, base));
-        return new Share(name(prefix, Math.max(run, last + 1)), base, run, inherited, inherited, 0);
+                : Long.parseLong(earlier.get(earlier.size() - 1).ordinal(), Character.MAX_RADIX);
+        RunTotals runs = runs(counting(earlier, base));
+        Total inherited = runs.total();
+        return new Share(name(prefix, Math.max(run, last + 1)), base, run, inherited, inherited, 0, runs.lineage());
     }
 
-    private static String ordinalOf(String name) {
+    String ordinal() {
         return name.substring(name.length() - ORDINAL_LENGTH);
     }
 
@@ -128,8 +131,8 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
         for (Share share : shares) {
             if (share.base.equals(base)) {
                 if (!counting.isEmpty() && counting.getLast().isOfSameActor(share)) {
-                    counting.removeIf(
-                            earlier -> earlier.isOfSameActor(share) && earlier.total.count <= share.inherited.count);
+                    RunTotals runs = RunTotals.of(share);
+                    counting.removeIf(earlier -> earlier.isOfSameActor(share) && runs.includes(RunTotals.of(earlier)));
                 }
                 counting.add(share);
             }
@@ -137,16 +140,25 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
         return List.copyOf(counting);
     }
 
-    /** Adds up the shares that are {@link #counting}. An actor has several only if its disk was copied; what they have inherited counts once. */
+    /** Adds up the shares that are {@link #counting}. An actor has several only if its disk was copied; their common runs count once. */
     public static Total sum(List<Share> counting) {
         Total sum = Total.NONE;
-        Share previous = null;
-        for (Share share : counting) {
-            boolean isCopy = previous != null && previous.isOfSameActor(share);
-            sum = sum.plus(isCopy ? share.total.minus(share.inherited) : share.total);
-            previous = share;
+        int from = 0;
+        for (int i = 1; i <= counting.size(); i++) {
+            Share first = counting.get(from);
+            if (i == counting.size() || !first.isOfSameActor(counting.get(i))) {
+                sum = sum.plus(
+                        i - from == 1
+                                ? first.total
+                                : runs(counting.subList(from, i)).total());
+                from = i;
+            }
         }
         return sum;
+    }
+
+    private static RunTotals runs(List<Share> ofOneActor) {
+        return ofOneActor.stream().map(RunTotals::of).reduce(RunTotals.NONE, RunTotals::with);
     }
 
     private boolean isOfSameActor(Share other) {
@@ -155,11 +167,12 @@ public record Share(String name, SumBase base, long run, Total inherited, Total 
 
     /** Returns this share after one more increment, which gives the cell this column version. */
     public Share plus(BigDecimal amount, long colVersion) {
-        return new Share(name, base, run, inherited, total.plus(new Total(1, amount)), colVersion);
+        return new Share(name, base, run, inherited, total.plus(new Total(1, amount)), colVersion, lineage);
     }
 
     /** Returns the value of its cell. */
     public String value() {
-        return base + " " + run + " " + inherited + " " + total + " " + written;
+        return base + " " + run + " " + inherited + " " + total + " " + written
+                + (lineage.isEmpty() ? "" : " " + lineage);
     }
 }
