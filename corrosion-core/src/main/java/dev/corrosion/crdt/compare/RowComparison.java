@@ -3,6 +3,7 @@ package dev.corrosion.crdt.compare;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.crdt.replica.ConflictOrder;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
@@ -66,6 +67,16 @@ public final class RowComparison {
                                 .noneMatch(stamp -> mine.holds(stamp) && !theirs.holds(stamp))
                         && stamps(theirs.row(), difference.column()).stream()
                                 .noneMatch(stamp -> theirs.holds(stamp) && !mine.holds(stamp)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the differences of cells whose last write on either node was an increment. */
+    public static Set<Difference> ofSums(Set<Difference> differences, RowState mine, RowState theirs) {
+        return differences.stream()
+                .filter(difference -> !difference.column().equals(EXISTENCE)
+                        && Stream.of(mine, theirs)
+                                .flatMap(row -> stamps(row, difference.column()).stream())
+                                .anyMatch(stamp -> SumBase.of(stamp.ts()) != null))
                 .collect(Collectors.toSet());
     }
 

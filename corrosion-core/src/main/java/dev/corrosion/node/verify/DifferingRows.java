@@ -28,7 +28,7 @@ final class DifferingRows {
     /** Rows of one request. */
     static final int MAX_BATCH = 64;
 
-    /** Number of reads while a version is known that neither node has. */
+    /** Number of reads while a version is known that neither node has, or while a sum differs. */
     private static final int MAX_LOOKS = 3;
 
     /**
@@ -36,8 +36,14 @@ final class DifferingRows {
      *
      * @param unexplained differences found in the first read
      * @param looks number of reads
+     * @param held the versions of both nodes at the last read
      */
-    record Row(TableProgress table, RowKey key, Set<RowComparison.Difference> unexplained, int looks) {}
+    record Row(
+            TableProgress table,
+            RowKey key,
+            Set<RowComparison.Difference> unexplained,
+            int looks,
+            List<Map<ActorId, ActorVersions>> held) {}
 
     /**
      * The rows that have differed in all reads.
@@ -56,7 +62,7 @@ final class DifferingRows {
     /** Adds a row that has not been read yet. */
     void add(TableProgress table, RowKey key) {
         all++;
-        found.add(new Row(table, key, Set.of(), 0));
+        found.add(new Row(table, key, Set.of(), 0, List.of()));
     }
 
     boolean isFull() {
@@ -113,6 +119,7 @@ final class DifferingRows {
         List<RowState> overwritten = new ArrayList<>();
         List<RowState> deleted = new ArrayList<>();
         boolean lackTheSame = RowComparison.lackTheSame(holds, theirHolds);
+        List<Map<ActorId, ActorVersions>> held = List.of(holds, theirHolds);
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
             Set<RowComparison.Difference> now = new HashSet<>(RowComparison.unexplained(
@@ -122,14 +129,19 @@ final class DifferingRows {
             if (row.looks() > 0) {
                 now.retainAll(row.unexplained());
             }
+            // A sum depends on the versions of all its shares, but its record names only one.
+            Set<RowComparison.Difference> ofSums = RowComparison.ofSums(now, mine.get(i), theirs.get(i));
+            if (!ofSums.isEmpty() && !(holdsAll(holds, row.held()) && holdsAll(theirHolds, row.held()))) {
+                now.removeAll(ofSums);
+            }
             if (now.isEmpty()) {
                 continue;
             }
             // No version explains different values under the same records.
             boolean mayBeOverwritten =
                     lackTheSame && !mine.get(i).stamps().equals(theirs.get(i).stamps());
-            if (row.looks() == 0 || (mayBeOverwritten && row.looks() < MAX_LOOKS)) {
-                waiting.add(new Row(row.table(), row.key(), now, row.looks() + 1));
+            if (row.looks() == 0 || ((mayBeOverwritten || !ofSums.isEmpty()) && row.looks() < MAX_LOOKS)) {
+                waiting.add(new Row(row.table(), row.key(), now, row.looks() + 1, held));
             } else if (RowComparison.isDeletedOnBoth(row.table().name(), mine.get(i), theirs.get(i), horizon)) {
                 deleted.add(theirs.get(i));
             } else if (mayBeOverwritten) {
@@ -139,5 +151,11 @@ final class DifferingRows {
             }
         }
         return new Outcome(diverged, overwritten, deleted);
+    }
+
+    private static boolean holdsAll(Map<ActorId, ActorVersions> holds, List<Map<ActorId, ActorVersions>> wanted) {
+        return wanted.stream().flatMap(versions -> versions.entrySet().stream()).allMatch(actor -> actor.getValue()
+                .missingAt(holds.getOrDefault(actor.getKey(), ActorVersions.NONE))
+                .isEmpty());
     }
 }
