@@ -10,8 +10,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.crdt.Share;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -72,6 +74,27 @@ class SuspensionTest {
 
         assertThat(node.committed()).containsExactly("a", "c", "d", "f");
         assertThat(node.versions()).isEqualTo(4);
+    }
+
+    /** The share is what other nodes add up, so it must count the replayed increment once. */
+    @Test
+    void replayedIncrementBuildsOnTheOneThatHasPassedIt() throws SQLException {
+        node.corrosion.write(Statement.of("INSERT INTO marker VALUES (1, 1000)"));
+        try (Connection connection = node.begin()) {
+            for (int i = 0; i < 2; i++) {
+                TestNode.execute(connection, "UPDATE marker SET n = n + 1");
+                node.corrosion.write(Statement.of("UPDATE marker SET n = n + 10"));
+            }
+            connection.commit();
+        }
+
+        assertThat(node.corrosion.query(Statement.of("SELECT n FROM marker")))
+                .extracting(row -> row.getLong("n"))
+                .containsExactly(1022L);
+        assertThat(node.corrosion.query(Statement.of("SELECT cid, val FROM __corrosion_parked WHERE tbl = 'marker'")))
+                .map(row -> Share.parse("n", String.valueOf(row.get("cid")), row.get("val")))
+                .extracting(Share::total)
+                .containsExactly(new Share.Total(4, BigDecimal.valueOf(22)));
     }
 
     @Test

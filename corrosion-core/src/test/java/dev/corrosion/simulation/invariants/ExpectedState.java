@@ -1,6 +1,7 @@
 package dev.corrosion.simulation.invariants;
 
 import dev.corrosion.Row;
+import dev.corrosion.crdt.SumBase;
 import dev.corrosion.simulation.simulator.History;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +32,10 @@ final class ExpectedState {
                 if (written.durable && !written.mayBeLost) {
                     causalLengths.merge(key, cl, Math::max);
                     Cell cell = new Cell(key, String.valueOf(change.get("cid")));
-                    Value value = new Value(cl, change.getLong("col_version"), written);
+                    // An incremented cell ranks by the assignment on which it builds (N3).
+                    SumBase base = SumBase.of(String.valueOf(change.get("ts")));
+                    Value value =
+                            new Value(cl, base == null ? change.getLong("col_version") : base.colVersion(), written);
                     cells.merge(cell, value, (one, other) -> isLater(one, other) ? one : other);
                 }
             }

@@ -47,19 +47,25 @@ public final class SubscriptionInvariant implements Invariant, Validation {
     }
 
     private final World world;
+    private final List<String> queries;
     private final Map<NodeRun, List<Subscriber>> subscribers = new HashMap<>();
 
     /** Durable subscribers by actor, since a node with another actor ID does not know their subscriptions. */
     private final Map<ActorId, Subscriber> durable = new HashMap<>();
 
     public SubscriptionInvariant(World world) {
+        this(world, QUERIES);
+    }
+
+    public SubscriptionInvariant(World world, List<String> queries) {
+        this.queries = queries;
         this.world = world;
     }
 
     @Override
     public void started(NodeRun process) {
         List<Subscriber> mine = new ArrayList<>();
-        for (String query : QUERIES) {
+        for (String query : queries) {
             Subscriber subscriber = new Subscriber(query);
             mine.add(subscriber);
             process.node()
@@ -73,7 +79,7 @@ public final class SubscriptionInvariant implements Invariant, Validation {
         Subscriber durableSubscriber = durable.computeIfAbsent(
                 actor,
                 added -> new Subscriber(
-                        QUERIES.get(Math.floorMod(added.value().getLeastSignificantBits(), QUERIES.size()))));
+                        queries.get(Math.floorMod(added.value().getLeastSignificantBits(), queries.size()))));
         mine.add(durableSubscriber);
         subscribers.put(process, mine);
         subscribeDurably(process, durableSubscriber);

@@ -16,11 +16,15 @@ import dev.corrosion.simulation.invariants.NoLeftovers;
 import dev.corrosion.simulation.invariants.NoLostWrites;
 import dev.corrosion.simulation.invariants.NoRevivedRows;
 import dev.corrosion.simulation.invariants.PowerCutInvariant;
+import dev.corrosion.simulation.invariants.RightSums;
 import dev.corrosion.simulation.invariants.RowsInvariant;
 import dev.corrosion.simulation.invariants.SameClocks;
 import dev.corrosion.simulation.invariants.SameRows;
 import dev.corrosion.simulation.invariants.SubscriptionInvariant;
+import dev.corrosion.simulation.invariants.Validation;
 import dev.corrosion.simulation.invariants.VersionContentInvariant;
+import dev.corrosion.simulation.invariants.WholeInserts;
+import dev.corrosion.simulation.simulator.Counters;
 import dev.corrosion.simulation.simulator.Fault;
 import dev.corrosion.simulation.simulator.Faults;
 import dev.corrosion.simulation.simulator.Operator;
@@ -31,6 +35,7 @@ import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -82,6 +87,7 @@ final class Scenario {
     private final long seed;
     private final Settings settings;
     private final Set<Fault> mix;
+    private boolean counts;
 
     Scenario(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
@@ -91,6 +97,13 @@ final class Scenario {
         if (seed % 3 == 0) {
             mix.add(Fault.STALLED_DISK);
         }
+    }
+
+    /** Returns the world of this seed with the {@link Counters} as its applications. */
+    static Scenario counting(long seed) {
+        Scenario scenario = new Scenario(seed);
+        scenario.counts = true;
+        return scenario;
     }
 
     /** Returns the world of this seed without its faults. */
@@ -159,7 +172,8 @@ final class Scenario {
     }
 
     private Report run(World world) {
-        SubscriptionInvariant subscriptions = new SubscriptionInvariant(world);
+        SubscriptionInvariant subscriptions =
+                counts ? new SubscriptionInvariant(world, Counters.QUERIES) : new SubscriptionInvariant(world);
         List.of(
                         new MembershipInvariant(world),
                         new LedgerInvariant(),
@@ -170,21 +184,33 @@ final class Scenario {
                         new LimitsInvariant(settings.maxBytesPerSecond()),
                         new CompatibilityInvariant(world))
                 .forEach(world::watch);
-        if (seed % 2 == 1) { // a rolling update that has stopped halfway
+        boolean isMixed = seed % (counts ? 4 : 2) == 1;
+        if (isMixed) { // a rolling update that has stopped halfway
             world.machines.stream()
                     .filter(machine -> machine.number % 2 == 1)
                     .forEach(machine -> machine.software = Software.OLDEST);
         }
         Faults faults = new Faults(world, mix);
         Workload workload = new Workload(world);
+        Counters counters = counts ? new Counters(world, workload) : null;
+        world.commonSchema = counts ? Counters.SCHEMA : "";
+        Map<String, String> keys = counts ? Counters.KEYS : World.KEYS;
         world.machines.forEach(machine -> world.time.in(Duration.ofMillis(200L * machine.number), machine::start));
         world.run(FORMING);
-        workload.start();
+        if (counters == null) {
+            workload.start();
+        } else {
+            counters.start();
+        }
         faults.start();
         workload.onReturn = faults::writeReturned;
         world.run(settings.active().multipliedBy(mix.contains(Fault.STALLED_DISK) ? 2 : 1));
         workload.stop();
         faults.heal();
+        // Beside an older release, increments may be lost and inserts mixed (N7).
+        List<Validation> ofCounters = counters == null || isMixed
+                ? List.of()
+                : List.of(new WholeInserts(counters), new RightSums(counters, world));
         new Operator(world).start();
         world.plantedBug().healed(world);
         long healed = world.time.now();
@@ -199,15 +225,16 @@ final class Scenario {
         world.runUntil(subscriptions::isUpToDate, LAST_FLUSH);
         world.plantedBug().agreed(world);
         List.of(
-                        new SameRows(World.KEYS),
+                        new SameRows(keys),
                         new SameClocks(),
                         new NoLostWrites(),
                         new Convergence(converged),
-                        new NoRevivedRows(World.KEYS),
+                        new NoRevivedRows(keys),
                         new NoLeftovers(),
                         new NoDivergence(),
                         subscriptions)
                 .forEach(validation -> validation.check(world));
+        ofCounters.forEach(validation -> validation.check(world));
         return new Report(
                 seed,
                 mix,

@@ -6,6 +6,7 @@ import dev.corrosion.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Committed writes of the applications, against which the nodes are checked. */
@@ -58,9 +59,10 @@ public final class History {
         this.world = world;
     }
 
-    void committed(NodeRun process, WriteResult result) {
+    /** Records a commit, and returns it unless it has changed nothing. */
+    Optional<Written> committed(NodeRun process, WriteResult result) {
         if (result.version() == 0) {
-            return; // nothing has changed
+            return Optional.empty();
         }
         List<Row> changes = process.node()
                 .query("SELECT * FROM corrosion_changes WHERE db_version = " + result.version() + " AND site_id = '"
@@ -69,6 +71,7 @@ public final class History {
         byActor.computeIfAbsent(result.actorId(), actor -> new TreeMap<>()).put(result.version(), written);
         process.database().whenDurable(() -> written.durable = true);
         world.log.note(written.toString());
+        return Optional.of(written);
     }
 
     void returned(WriteResult result) {

@@ -5,6 +5,7 @@ import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,16 +59,22 @@ public final class Workload {
     }
 
     /** Writes to the node of a machine, if one is running. */
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     public void write(Machine machine, List<Statement> statements) {
+        write(machine, statements, written -> {});
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    void write(Machine machine, List<Statement> statements, Consumer<History.Written> onCommit) {
         NodeRun process = machine.running();
         if (process == null || machine.pausedUntil > world.time.now()) {
             return;
         }
         CompletableFuture<WriteResult> answer = process.node().write(statements);
         // The history needs each commit, also one whose answer never comes.
-        CompletableFuture<?> recorded =
-                answer.isDone() ? answer : process.database().lastWrite().thenRun(() -> committed(process));
+        CompletableFuture<?> recorded = answer.isDone()
+                ? answer
+                : process.database().lastWrite().thenRun(() -> committed(process)
+                        .ifPresent(onCommit));
         answer.thenCompose(result -> recorded.thenApply(done -> result)).whenComplete((result, failure) -> {
             if (process.isDead()) {
                 return;
@@ -81,9 +88,9 @@ public final class Workload {
         });
     }
 
-    private void committed(NodeRun process) {
+    private Optional<History.Written> committed(NodeRun process) {
         WriteResult result = new WriteResult(process.node().actorId(), process.versionOfLastCommit(), List.of());
-        world.history.committed(process, world.plantedBug().acknowledged(process, result));
+        return world.history.committed(process, world.plantedBug().acknowledged(process, result));
     }
 
     private List<Statement> statements() {

@@ -77,6 +77,9 @@ public final class World {
     /** Gets the size of each message, and of each packet of a handshake. */
     public PacketListener onPacket = (from, to, bytes) -> {};
 
+    /** Tables that the nodes have beside those of their machines. */
+    public String commonSchema = "";
+
     public List<WriteRule> writeRules = List.of();
 
     /**
@@ -147,7 +150,7 @@ public final class World {
         if (synchronous != null) {
             options.synchronous(synchronous);
         }
-        return options.schema(machine.schemaName, machine.schema)
+        return options.schema(machine.schemaName, machine.schema + commonSchema)
                 .region(namesRegions ? "region" + links.regionOf(machine.address) : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds), machine.readyNodes)
                 .membership(membership)
