@@ -34,6 +34,7 @@ public final class BrokenSums {
             + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, reason TEXT NOT NULL, PRIMARY KEY (tbl, pk)) WITHOUT ROWID";
 
     private static final String TABLES = "SELECT DISTINCT tbl FROM " + TABLE + " ORDER BY tbl";
+    private static final String OF_ROW = " FROM " + TABLE + " WHERE tbl = ? AND pk = ?";
     private static final String KEYS = "SELECT pk FROM " + TABLE + " WHERE tbl = ?1";
 
     /** Writes rows. */
@@ -113,13 +114,13 @@ public final class BrokenSums {
      */
     void review(UserTable table, byte[] pk, boolean isSuspect) throws SQLException {
         PreparedStatements statements = writer.statements();
-        String row = " FROM " + TABLE + " WHERE tbl = ? AND pk = ?";
-        if (!isSuspect && !(tables.contains(table.name()) && statements.exists("SELECT 1" + row, table.name(), pk))) {
+        if (!isSuspect
+                && !(tables.contains(table.name()) && statements.exists("SELECT 1" + OF_ROW, table.name(), pk))) {
             return;
         }
         String reason = violation(table, pk);
         if (reason == null) {
-            changed |= statements.update("DELETE" + row, table.name(), pk) > 0;
+            changed |= statements.update("DELETE" + OF_ROW, table.name(), pk) > 0;
         } else {
             tables.add(table.name());
             String put = "INSERT INTO " + TABLE + " VALUES (?, ?, ?)"

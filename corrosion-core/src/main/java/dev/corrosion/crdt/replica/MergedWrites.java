@@ -42,6 +42,9 @@ public final class MergedWrites {
     private long latest;
     private long now = MAX_MILLIS;
 
+    private String lastTs = "";
+    private long lastMillis;
+
     MergedWrites() {}
 
     /** Tells the time, which no merged write is taken to exceed. Otherwise one wrong clock would end all counting. */
@@ -86,7 +89,7 @@ public final class MergedWrites {
         }
         long name = name(row, id);
         int slot = slot(name);
-        long mark = mark(change, Math.min(RowHistory.millis(change.ts()), now));
+        long mark = mark(change, Math.min(millis(change), now));
         latest = Math.max(latest, mark);
         if (slots[slot + NAME] != name) {
             slots[slot + FORGOTTEN] = Math.max(slots[slot + FORGOTTEN], slots[slot + MARK]);
@@ -97,6 +100,15 @@ public final class MergedWrites {
         slots[slot + LIFE] = change.cl();
         slots[slot + COL_VERSION] = colVersion(id, change);
         slots[slot + MARK] = mark;
+    }
+
+    /** The changes of a version have one timestamp, so it is parsed once. */
+    private long millis(Change change) {
+        if (!change.ts().equals(lastTs)) {
+            lastTs = change.ts();
+            lastMillis = RowHistory.millis(lastTs);
+        }
+        return lastMillis;
     }
 
     /** Notes the rows of a set by one of their changes. */
@@ -134,7 +146,7 @@ public final class MergedWrites {
     }
 
     private static boolean mayFollow(long forgotten, long mark) {
-        return forgotten != 0 && forgotten >> ORIGIN_BITS >= mark >> ORIGIN_BITS && !haveOneOrigin(forgotten, mark);
+        return forgotten != 0 && (forgotten >> ORIGIN_BITS) >= (mark >> ORIGIN_BITS) && !haveOneOrigin(forgotten, mark);
     }
 
     private static boolean haveOneOrigin(long mark, long other) {

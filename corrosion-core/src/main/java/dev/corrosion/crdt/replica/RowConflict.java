@@ -57,12 +57,13 @@ final class RowConflict {
         this.hash = MergedWrites.hash(table.name(), pk);
     }
 
-    /** Looks at a change before it is applied. */
-    void before(Change change) throws SQLException {
-        long life = row.causalLength();
-        Integer id = change.cl() % 2 == 0 ? null : table.clock().id(change.cid());
-        if (change.cl() < life && id != null) {
-            meetLaterLife(change, id);
+    /** Looks at a change before it is applied to a row with this causal length. */
+    void before(Change change, long life) throws SQLException {
+        if (change.cl() < life) {
+            Integer id = change.cl() % 2 == 0 ? null : table.clock().id(change.cid());
+            if (id != null) {
+                meetLaterLife(change, id);
+            }
         } else if (change.cl() > life && life % 2 == 1) {
             endLife(change, life);
         } else if (change.isSentinel()) {

@@ -104,7 +104,7 @@ final class RowMerge {
     /** Applies a change. Returns whether it had an effect worth forwarding. */
     boolean apply(Change change) throws SQLException {
         long life = row.causalLength();
-        conflict.before(change);
+        conflict.before(change, life);
         boolean applied = merge(change, true);
         conflict.after(change, life);
         return applied;
