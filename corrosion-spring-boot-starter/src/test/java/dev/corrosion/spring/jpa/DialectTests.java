@@ -84,6 +84,7 @@ class DialectTests {
         Duration lasts;
         Long owner;
         Long payer;
+        BigDecimal balance;
 
         @jakarta.persistence.Column(columnDefinition = "TEXT")
         BigDecimal total;
@@ -124,7 +125,7 @@ class DialectTests {
                     CREATE TABLE person (id INTEGER PRIMARY KEY);
                     CREATE TABLE ticket (
                         id INTEGER PRIMARY KEY, expires TIMESTAMP, booked TIMESTAMP, lasts NUMERIC, total TEXT,
-                        changed TIMESTAMP, owner BIGINT REFERENCES person,
+                        changed TIMESTAMP, balance NUMERIC(10, 2), owner BIGINT REFERENCES person,
                         payer BIGINT REFERENCES person DEFERRABLE INITIALLY DEFERRED);
                     CREATE INDEX ticket_expires ON ticket (expires);
                     CREATE INDEX ticket_booked ON ticket (booked);
@@ -323,6 +324,26 @@ class DialectTests {
 
         assertThat(jdbc.queryForList("SELECT id FROM pass UNION SELECT id FROM ticket"))
                 .isEmpty();
+    }
+
+    @Test
+    void writesAnAdditionAsAnIncrement() {
+        for (String update : List.of(
+                "update Pass p set p.rides = p.rides + :n",
+                "update Pass set rides = coalesce(rides, 0) - :n",
+                "update Ticket t set t.balance = t.balance + :n * 0.5BD")) {
+            clear();
+            jdbc.update("INSERT INTO ticket (id, balance) VALUES (1, 2.5)");
+            jdbc.update("INSERT INTO pass VALUES (1, 10, NULL)");
+
+            inTransaction(
+                    () -> entities.createQuery(update).setParameter("n", 3).executeUpdate());
+
+            // Only the timestamp of an incremented cell has a base.
+            assertThat(jdbc.queryForList("SELECT cid FROM corrosion_changes WHERE ts LIKE '%/+%'"))
+                    .as(update)
+                    .hasSize(1);
+        }
     }
 
     @Test

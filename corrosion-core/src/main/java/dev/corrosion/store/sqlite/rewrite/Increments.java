@@ -105,7 +105,8 @@ public final class Increments {
     }
 
     /** Returns what a value adds to its column; nothing if it is no increment. */
-    private List<Term> amounts(Column column, Expr value) {
+    private List<Term> amounts(Column column, Expr assigned) {
+        Expr value = described(assigned);
         if (!(value.bare() instanceof Expr.Binary)
                 || column.isKey()
                 || !(column.type().isDecimal() || column.type().kind() == ValueType.Kind.INTEGER)) {
@@ -127,6 +128,17 @@ public final class Increments {
             }
         }
         return itself == 1 && !dependOn(column, amounts) ? amounts : List.of();
+    }
+
+    /** The PostgreSQL port calculates with functions of its own, and writes {@code iif(1, calculation, the same with + and -)}. */
+    private static Expr described(Expr value) {
+        return value instanceof Expr.Call call
+                        && call.name().equals("iif")
+                        && call.arguments().size() == 3
+                        && call.arguments().get(0) instanceof Expr.Literal condition
+                        && condition.text().equals("1")
+                ? call.arguments().get(2)
+                : value;
     }
 
     private boolean isItself(Column column, Expr value) {

@@ -61,7 +61,9 @@ sealed interface Query {
         }
     }
 
-    record Assignment(List<String> columns, Expr value) {}
+    /** @param sum the value before its conversion to the column, if it adds or subtracts exact numbers */
+    record Assignment(
+            List<String> columns, Expr value, @Nullable Expr sum) {}
 
     /** ON CONFLICT. The new rows must differ in the columns at the positions {@code unique}, if there are any. */
     record Conflict(

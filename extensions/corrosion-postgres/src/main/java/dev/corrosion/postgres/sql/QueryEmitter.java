@@ -211,7 +211,7 @@ final class QueryEmitter {
                                         ? SqlNames.backQuote(set.columns().get(0))
                                         : names(set.columns()))
                                 + '='
-                                + expressions.value(set.value()));
+                                + PlainSums.assigned(set, expressions));
     }
 
     private String change(Query.Change change) {

@@ -131,14 +131,17 @@ final class WriteAnalyzer {
                 Query row = analysis.queries.converted(
                         query, fitting(targets, query.fields().size(), true), this::assigned);
                 assignments.add(new Query.Assignment(
-                        set.columns(), new Expr.Subquery(subquery.use(), row, PgType.RECORD, List.of())));
+                        set.columns(), new Expr.Subquery(subquery.use(), row, PgType.RECORD, List.of()), null));
             } else {
                 List<Expr> values = Comparisons.items(
                         Grouping.ofOneRow(new ExpressionAnalyzer(analysis, visible).analyse(set.value()), "UPDATE"));
                 assignments.addAll(Lists.zip(
                         values,
                         fitting(targets, values.size(), true),
-                        (value, column) -> new Query.Assignment(List.of(column.name()), assigned(value, column))));
+                        (value, column) -> new Query.Assignment(
+                                List.of(column.name()),
+                                assigned(value, column),
+                                PlainSums.isSum(value) ? value : null)));
             }
         }
         return assignments;
