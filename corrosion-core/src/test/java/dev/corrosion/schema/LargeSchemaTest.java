@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.Share;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -120,6 +121,7 @@ class LargeSchemaTest extends SchemaTestBase {
     private List<String> recorded(String table) {
         return changes().stream()
                 .filter(change -> change.table().equals(table) && !change.cid().startsWith("x"))
+                .filter(change -> !Share.isShare(change.cid())) // which has the version as its column version
                 .map(LargeSchemaTest::describe)
                 .sorted()
                 .toList();

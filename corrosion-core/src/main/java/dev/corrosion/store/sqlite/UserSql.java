@@ -99,7 +99,7 @@ public final class UserSql {
 
     /** Returns the increments that the running statement of a connection has calculated. */
     public static IncrementNotes increments(Connection connection) {
-        return ((DriverConnection) connection).increments();
+        return connection instanceof DriverConnection own ? own.increments() : new IncrementNotes();
     }
 
     /** Returns whether statements get another value for a generated column than the one that SQLite has. */

@@ -83,11 +83,12 @@ final class OperatorWorkload {
                 .forEach(key -> renew(process, key));
     }
 
+    /** Assigns, since the oracle knows only values that a node has written. */
     void renew(NodeRun process, RowKey lease) {
         change(
                 process,
                 lease,
-                "UPDATE leases SET n = n + " + TERM + " WHERE corrosion_backdate() AND id = " + lease.id());
+                "UPDATE leases SET n = max(n, n + " + TERM + ") WHERE corrosion_backdate() AND id = " + lease.id());
     }
 
     /** Makes the rows that a node shows fit a release, as one does before it. */

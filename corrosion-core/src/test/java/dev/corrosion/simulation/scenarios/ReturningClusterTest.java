@@ -283,9 +283,9 @@ class ReturningClusterTest {
 
         cluster.start(SCHEMA, a);
 
-        // The integer beats the text, and a tombstone that is not collected beats a row as it does without a snapshot.
-        assertSettlesWith("[old, 0]", "[gone, b]", "[later life, a]");
-        assertThat(saved()).containsOnly("old=b", "later life=b", "tombstone=b");
+        // The later insert wins, and a tombstone that is not collected beats a row as it does without a snapshot.
+        assertSettlesWith("[old, b]", "[gone, b]", "[later life, a]");
+        assertThat(saved()).containsOnly("old=0", "later life=b", "tombstone=b");
     }
 
     @Test

@@ -331,7 +331,8 @@ class DialectTests {
         for (String update : List.of(
                 "update Pass p set p.rides = p.rides + :n",
                 "update Pass set rides = coalesce(rides, 0) - :n",
-                "update Ticket t set t.balance = t.balance + :n * 0.5BD")) {
+                "update Ticket t set t.balance = t.balance + :n * 0.5BD",
+                "update Ticket set balance = coalesce(balance, 0) - :n")) {
             clear();
             jdbc.update("INSERT INTO ticket (id, balance) VALUES (1, 2.5)");
             jdbc.update("INSERT INTO pass VALUES (1, 10, NULL)");

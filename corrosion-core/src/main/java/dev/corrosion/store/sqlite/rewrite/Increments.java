@@ -142,10 +142,12 @@ public final class Increments {
     }
 
     private boolean isItself(Column column, Expr value) {
-        Expr name = value.bare() instanceof Expr.Call call && isZeroForNull(call)
-                ? call.arguments().get(0)
-                : value;
-        Reference reference = sql.column(name);
+        if (value.bare() instanceof Expr.Call call && isZeroForNull(call)) {
+            return isItself(column, call.arguments().get(0));
+        } else if (value.bare() instanceof Expr.Cast cast && cast.type().equalsIgnoreCase("numeric")) {
+            return isItself(column, cast.value()); // as the dialect for Hibernate writes a decimal
+        }
+        Reference reference = sql.column(value);
         Source source = reference == null ? null : reference.source();
         return source != null && source.name().equals(SqlNames.lower(alias)) && isStored(column, reference);
     }
