@@ -7,6 +7,7 @@ import dev.corrosion.simulation.simulator.World;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** E10: of concurrent inserts of a key, the later one wins in all columns, but never over an update. */
 public record WholeInserts(Counters counters) implements Validation {
@@ -27,6 +28,7 @@ public record WholeInserts(Counters counters) implements Validation {
                     List.of(cell.name().table(), cell.name().id()), cell);
             if (other != null
                     && Counters.token(other.value()) != Counters.token(cell.value())
+                    && !isTie(insert, other)
                     && !mayLackAnUpdate(cell)
                     && !mayLackAnUpdate(other)) {
                 throw cell.violation(
@@ -54,6 +56,13 @@ public record WholeInserts(Counters counters) implements Validation {
                                 cell.name().table(), cell.name().id(), "n"))
                         .stream()
                         .anyMatch(write -> write.kind() == Kind.INCREMENT && write.by() == insert.by());
+    }
+
+    /** Where the latest write wins, the values decide between two writes of the same microsecond. */
+    private static boolean isTie(Write insert, FinalCell other) {
+        return insert.colVersion() > 1
+                && insert.colVersion()
+                        == Objects.requireNonNull(other.origin(other.value())).colVersion();
     }
 
     /** An insert is passed on without the cells that were overwritten (R3), even if that update is then lost with a disk. */
