@@ -109,33 +109,37 @@ final class LocalIncrements {
     private boolean updated(IncrementNotes notes, UserTable table, int only, List<@Nullable Object> key)
             throws SQLException {
         ReplicatedTable declared = table.clock().table();
-        int setColumns = 0;
-        int recorded = 0;
+        boolean isIncrement = false;
         for (IncrementNotes.Column column : notes.columns(table.name())) {
             int index = column.indexIn(declared.columns());
-            boolean isAsked =
-                    index >= 0 && (only == ALL_COLUMNS || declared.columnIds().get(index) == only);
-            IncrementNotes.Note note = isAsked ? column.take(key) : null;
-            if (note == null) {
-                continue;
-            }
-            setColumns = only == ALL_COLUMNS ? note.setColumns() : 1;
-            Written cell = read(table, index, key);
-            BigDecimal before = note.before() == null ? BigDecimal.ZERO : number(note.before());
-            BigDecimal after = number(cell.value());
-            if (before == null || after == null) {
-                continue;
-            }
-            recorded++;
-            if (note.before() == null || before.compareTo(after) != 0) {
-                SumBase base = SumBase.of(cell.ts());
-                long count = base == null ? 0 : base.increments(cell.colVersion());
-                base = base == null ? SumBase.after(cell.colVersion(), before) : base;
-                record(table, index, key, cell, base, count, after.subtract(before));
-                local.justIncremented().add(declared.columnIds().get(index));
+            boolean isAsked = index >= 0 && (only == ALL_COLUMNS || declared.columnIds().get(index) == only);
+            IncrementNotes.Note note = isAsked ? column.find(key) : null;
+            Written cell = note == null ? null : read(table, index, key);
+            if (note != null && cell != null && add(table, index, key, note, cell)) {
+                column.remove(key);
+                isIncrement = true;
             }
         }
-        return recorded == 0 || recorded < setColumns;
+        return only == ALL_COLUMNS || !isIncrement;
+    }
+
+    /** Records the change of a cell, and returns true, if it is the noted increment. */
+    private boolean add(UserTable table, int index, List<@Nullable Object> key, IncrementNotes.Note note, Written cell)
+            throws SQLException {
+        BigDecimal before = note.before() == null ? BigDecimal.ZERO : number(note.before());
+        BigDecimal noted = Decimals.of(note.after());
+        BigDecimal after = number(cell.value());
+        if (before == null || noted == null || after == null || noted.compareTo(after) != 0) {
+            return false;
+        }
+        if (note.before() == null || before.compareTo(after) != 0) {
+            SumBase base = SumBase.of(cell.ts());
+            long count = base == null ? 0 : base.increments(cell.colVersion());
+            base = base == null ? SumBase.after(cell.colVersion(), before) : base;
+            record(table, index, key, cell, base, count, after.subtract(before));
+            local.justIncremented().add(table.clock().table().columnIds().get(index));
+        }
+        return true;
     }
 
     private boolean inserted(IncrementNotes notes, UserTable table, List<@Nullable Object> key) throws SQLException {
@@ -148,7 +152,7 @@ final class LocalIncrements {
             if (cell != null && value != null && amount != null && amount.signum() != 0) {
                 // Where the latest write wins, an insert that continues the life of its row must follow the earlier
                 // cells (W2).
-                SumBase base = SumBase.after(local.hasDeleted() ? cell.colVersion() : 0, value.subtract(amount));
+                SumBase base = SumBase.after(local.continuesLife() ? cell.colVersion() : 0, value.subtract(amount));
                 record(table, index, key, cell, base, 0, amount);
             }
         }

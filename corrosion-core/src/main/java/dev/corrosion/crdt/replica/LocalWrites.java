@@ -61,6 +61,7 @@ final class LocalWrites {
     private boolean hasOverwritten;
     private boolean hasDeleted;
     private boolean hasIncremented;
+    private boolean continuesLife;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -89,6 +90,7 @@ final class LocalWrites {
         Function.create(connection, Triggers.REPLACED, new Call(this::replaced), -1, 0);
         Function.create(connection, Triggers.MOVED, new Call(this::moved), -1, Function.FLAG_DETERMINISTIC);
         Function.create(connection, Triggers.PACKED, new Call(f -> f.blob(PackedKey.pack(f.values()))), -1, 0);
+        Function.create(connection, Triggers.CONTINUED, new Call(this::continued), 1, 0);
         Function.create(connection, BACKDATE, new Call(this::backdate), 0, 0);
         Function.create(connection, Triggers.TS, new Call(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, new Call(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
@@ -225,6 +227,7 @@ final class LocalWrites {
     }
 
     private long beginRow(IncrementNotes notes) throws SQLException {
+        continuesLife = false;
         if (!justIncremented.isEmpty()) {
             justIncremented.clear();
         }
@@ -234,6 +237,16 @@ final class LocalWrites {
     private void moved(Call key) throws SQLException {
         hasMoved = true;
         key.blob(PackedKey.pack(key.values()));
+    }
+
+    /** Returns whether the row of the running trigger continues a life that its transaction has ended (W2). */
+    boolean continuesLife() {
+        return continuesLife;
+    }
+
+    private void continued(Call call) throws SQLException {
+        continuesLife = true;
+        call.number(call.argument(0));
     }
 
     private void backdate(Call call) throws SQLException {

@@ -146,10 +146,10 @@ final class ParkedChanges {
                 row.getString(10));
     }
 
-    /** Returns the stored changes of the next row after this key; empty if there is none. */
+    /** Returns the stored changes of the next row after this key that has more than shares; empty if there is none. */
     static List<Change> next(PreparedStatements statements, String table, byte[] afterKey) throws SQLException {
         String select = SELECT + " WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
-                + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid";
+                + " n WHERE n.tbl = ?1 AND n.pk > ?2 AND NOT " + Share.isShareSql("n.cid") + ") ORDER BY cid";
         return ofOneRow(statements, select, table, afterKey);
     }
 

@@ -75,6 +75,9 @@ final class Triggers {
     /** SQL function that notes that a row is moved, and packs its old or new key, which the arguments are. */
     static final String MOVED = InternalTables.PREFIX + "moved";
 
+    /** SQL function that notes that an insert continues the life of its row (W2), and returns its argument. */
+    static final String CONTINUED = InternalTables.PREFIX + "continued";
+
     /** SQL function that packs a key, which the arguments are. */
     static final String PACKED = InternalTables.PREFIX + "packed";
 
@@ -284,7 +287,7 @@ final class Triggers {
                 + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
                 + next("0") + ", " + self + ", " + VERSION + "(), " + inserted(cells + 1)
                 + " + 1, " + TS + "()) ON CONFLICT DO UPDATE SET cl = iif(" + replaced
-                + ", cl - 1, " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
+                + ", " + CONTINUED + "(cl - 1), " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
                 + ", cv + 1, 0))," + STAMP + "; " + firstSentinel();
     }
 

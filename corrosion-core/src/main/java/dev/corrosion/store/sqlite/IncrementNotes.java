@@ -20,12 +20,8 @@ import org.sqlite.Function;
  */
 public final class IncrementNotes {
 
-    /**
-     * An increment.
-     *
-     * @param setColumns the number of columns that its statement sets
-     */
-    public record Note(@Nullable Object before, int setColumns) {}
+    /** An increment, with the values of its cell. */
+    public record Note(@Nullable Object before, @Nullable Object after) {}
 
     /** The notes of one column. There may be many, since SQLite can calculate all rows before it writes the first. */
     public static final class Column {
@@ -46,9 +42,13 @@ public final class IncrementNotes {
             return columns.indexOf(name);
         }
 
-        /** Removes and returns the note for the row with this key. */
-        public @Nullable Note take(List<@Nullable Object> key) {
-            return updates.remove(hash(key));
+        /** Returns the note for the row with this key. A trigger may write that row before the noted statement does. */
+        public @Nullable Note find(List<@Nullable Object> key) {
+            return updates.get(hash(key));
+        }
+
+        public void remove(List<@Nullable Object> key) {
+            updates.remove(hash(key));
         }
 
         public boolean hasInserts() {
@@ -75,7 +75,9 @@ public final class IncrementNotes {
                 for (int i = 3; i < args(); i++) {
                     key.add(value(i));
                 }
-                column(value_text(0)).updates.put(hash(key), new Note(value(2), value_int(1)));
+                Object value = value(0);
+                column(value_text(1)).updates.put(hash(key), new Note(value(2), value));
+                answer(value);
             }
         });
         Function.create(connection, Increments.INSERTING, new ValueFunction() {

@@ -162,6 +162,29 @@ class IncrementsTest {
     }
 
     @Test
+    void addsToTheRowThatAJoinReadsAgain() {
+        for (Site site : List.of(a, b)) {
+            site.write("UPDATE t AS x SET n = p.n + 1 FROM t p WHERE p.s = 'x' AND x.id = p.id");
+        }
+
+        assertEverywhere("SELECT n FROM t WHERE id = 1", "[12]");
+    }
+
+    @Test
+    void tellsAnIncrementFromTheWritesOfItsTriggers() {
+        for (Site site : List.of(a, b)) {
+            site.write(
+                    "CREATE TRIGGER early BEFORE UPDATE OF n ON t WHEN __corrosion_recording() BEGIN"
+                            + " UPDATE t SET r = 7 WHERE id = NEW.id; END",
+                    "CREATE TRIGGER late AFTER UPDATE OF n ON t WHEN __corrosion_recording() BEGIN"
+                            + " UPDATE t SET s = 'touched' WHERE id = NEW.id + 1; END",
+                    "UPDATE t SET n = coalesce(n, 0) + (SELECT 1)");
+        }
+
+        assertEverywhere("SELECT n, r, s FROM t", "[12, 7.0, x]", "[2, 7.0, touched]");
+    }
+
+    @Test
     void takesAllElseForAnAssignment() {
         for (String set : List.of(
                 "n = n + n",
@@ -197,11 +220,13 @@ class IncrementsTest {
                     "INSERT INTO counters (k) VALUES ('b') ON CONFLICT DO UPDATE SET n = n + 1",
                     "INSERT INTO counters SELECT 'c', 4 WHERE 1 ON CONFLICT DO UPDATE SET n = n + excluded.n",
                     "INSERT INTO counters VALUES ('d', 99) ON CONFLICT DO UPDATE SET n = n - 1",
+                    "INSERT INTO t (id, n, d) VALUES (3, 98, 2) ON CONFLICT DO UPDATE SET n = n - excluded.d",
                     "INSERT OR IGNORE INTO counters VALUES ('e', 100)",
                     "UPDATE counters SET n = n + 1 WHERE k = 'e'");
         }
 
         assertEverywhere("SELECT * FROM counters ORDER BY k", "[a, 15]", "[b, 3]", "[c, 12]", "[d, 97]", "[e, 103]");
+        assertEverywhere("SELECT n FROM t WHERE id = 3", "[94]");
     }
 
     @Test

@@ -28,6 +28,8 @@ class IncrementsClusterTest {
             CREATE TRIGGER sold AFTER INSERT ON sales BEGIN
                 INSERT INTO totals VALUES (NEW.k, 1, NEW.amount)
                 ON CONFLICT DO UPDATE SET n = n + 1, amount = amount + excluded.amount;
+                INSERT INTO totals VALUES ('left', 1, 100 - NEW.amount)
+                ON CONFLICT DO UPDATE SET amount = amount - NEW.amount;
             END;
             CREATE TABLE timed (
                 -- @corrosion latest-write-wins
@@ -49,8 +51,7 @@ class IncrementsClusterTest {
                                 Statement.of(
                                         "UPDATE totals SET amount = amount + :more WHERE k = :k",
                                         Map.of("more", new BigDecimal("1.01"), "k", "tea")),
-                                Statement.of(
-                                        "INSERT INTO timed VALUES ('x', ?1, 'a') ON CONFLICT DO UPDATE SET n = n + ?1",
+                                Statement.of("DELETE FROM sales"), Statement.of("INSERT INTO timed VALUES ('x', ?1, 'a') ON CONFLICT DO UPDATE SET n = n + ?1",
                                         5),
                                 Statement.of("UPDATE timed SET n = n + ?, s = ?", 2, "of " + machine.number),
                                 Statement.of("UPDATE timed SET n = n + 0")));
@@ -58,7 +59,7 @@ class IncrementsClusterTest {
                 assertThat(written).isCompleted();
             }
             cluster.healAndAgree();
-            cluster.assertEverywhere("SELECT * FROM totals", "[tea, 2, 2.22]");
+            cluster.assertEverywhere("SELECT * FROM totals", "[tea, 2, 2.22]", "[left, 1, 99.8]");
             cluster.assertEverywhere("SELECT * FROM timed", "[x, 14, of " + cluster.b.number + "]");
 
             cluster.write(cluster.c, "REPLACE INTO timed VALUES ('x', 1, 'c')");

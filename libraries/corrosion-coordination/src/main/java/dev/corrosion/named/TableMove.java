@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,17 +206,18 @@ final class TableMove {
 
     private Mono<Void> record(List<String> tables, Map<String, String> digests) {
         return write(tables.stream()
-                .map(table -> record(table, DONE, digests.get(table)))
+                .flatMap(table -> Stream.of(record(table, DONE), digest(table, digests.get(table))))
                 .toList());
     }
 
-    private static Statement record(String table, String state, @Nullable String digest) {
+    private static Statement record(String table, String state) {
+        return Statement.of("INSERT INTO named_database_moves VALUES (?, ?, NULL) ON CONFLICT DO NOTHING", table, state);
+    }
+
+    /** An update, since that wins over the insert of another holder, even a later one. */
+    private static Statement digest(String table, @Nullable String digest) {
         return Statement.of(
-                "INSERT INTO named_database_moves VALUES (?, ?, ?)"
-                        + " ON CONFLICT DO UPDATE SET digest = excluded.digest WHERE digest IS NULL AND excluded.digest IS NOT NULL",
-                table,
-                state,
-                digest);
+                "UPDATE named_database_moves SET digest = ? WHERE name = ? AND state = ? AND digest IS NULL", digest, table, DONE);
     }
 
     private Mono<Void> write(List<Statement> statements) {
@@ -362,7 +364,7 @@ final class TableMove {
         filled.forEach(table -> checkIncompleteRows(table, lacksLostVersions));
         List<Statement> beginning = new ArrayList<>();
         for (String table : filled) {
-            beginning.add(record(table, COPYING, null));
+            beginning.add(record(table, COPYING));
             if (done.contains(table)) {
                 beginning.add(Statement.of(
                         "DELETE FROM named_database_moves WHERE name = ? AND state = ? AND digest IS NULL",

@@ -1,5 +1,8 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import java.util.HashSet;
+import java.util.Objects;
+import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.syntax.Expr;
@@ -26,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Increments {
 
-    /**
-     * SQL function that notes an increment of a row, and returns NULL. Its arguments are the {@link #label}, the number of columns that
-     * the statement sets, the old value, and the key.
-     */
+    /** SQL function that notes the new value of an incremented cell, and returns it. Its further arguments are the {@link #label}, the old value, and the key. */
     public static final String UPDATING = "corrosion_adding";
 
     /**
@@ -41,6 +41,14 @@ public final class Increments {
     /** Stands between the table and the column in a {@link #label}. */
     public static final char SEPARATOR = '\u001f';
 
+    private static final String EXCLUDED = "excluded";
+
+    /** Marks a value that an upsert inserts into a column which it would otherwise increment. */
+    interface Counter {
+        /** @param row gives the SQL for the inserted value of another column */
+        String inserted(String value, UnaryOperator<String> row);
+    }
+
     /** An operand of a sum. */
     private record Term(Expr value, boolean isSubtracted) {}
 
@@ -49,55 +57,66 @@ public final class Increments {
     private final String table;
     private final String alias;
 
-    Increments(TypedSql sql, Edits edits, String table, String alias) {
+    /** The conditions that each written row meets. */
+    private final List<Expr> conditions;
+
+    Increments(TypedSql sql, Edits edits, Write write, String table, String alias) {
+        this.conditions = write instanceof Write.Update update && update.from() != null && update.where() != null
+                ? update.where().conjuncts()
+                : List.of();
         this.sql = sql;
         this.edits = edits;
         this.table = table;
         this.alias = alias;
     }
 
-    /**
-     * Marks the value that a column is set to, if that is an increment.
-     *
-     * @param setColumns the number of columns that the statement sets
-     */
-    void markUpdate(Column column, Expr value, int setColumns) {
+    /** Marks the value that a column is set to, if that is an increment. */
+    void markUpdate(Column column, Expr value) {
         TableColumn declared = column.declared();
-        List<String> key = sql.catalog.keys(table).keys().get(0).columns();
-        if (declared == null || key.isEmpty() || amounts(column, value).isEmpty()) {
+        if (declared == null || amounts(column, value).isEmpty() || key().isEmpty()) {
             return;
         }
-        String arguments = Stream.concat(Stream.of(column.name()), key.stream())
+        String arguments = Stream.concat(Stream.of(column.name()), key().stream())
                 .map(name -> SqlNames.quote(alias) + "." + SqlNames.quote(name))
                 .collect(Collectors.joining(", "));
         edits.replace(
                 value,
-                "coalesce(" + UPDATING + "(" + label(declared) + ", " + setColumns + ", " + arguments + "), "
-                        + edits.text(value) + ")");
+                UPDATING + "(" + edits.text(value) + ", " + label(declared) + ", " + arguments + ")");
     }
 
     /**
      * Returns what marks the values that an upsert inserts into a column; null unless it increments that column.
      *
      * <p>The inserted value counts as an increment from zero. But in {@code VALUES (?, 99) ... SET n = n - 1}, two inserts must give 98,
-     * so a constant amount counts from the value without it.
+     * so an amount that the insert knows counts from the value without it.
      *
      * @param stored returns SQL for an amount as the column would store it
      */
-    @Nullable UnaryOperator<String> ofInsert(Column column, Expr value, Function<Expr, String> stored) {
+    @Nullable Counter ofInsert(Column column, Expr value, Function<Expr, String> stored) {
         TableColumn declared = column.declared();
         List<Term> amounts = amounts(column, value);
         if (declared == null || amounts.isEmpty()) {
             return null;
         }
         Term only = amounts.get(0);
-        boolean isConstant = amounts.size() == 1
-                && !only.value().has(Expr.Name.class)
-                && !only.value().has(Select.class)
-                && edits.isRepeatable(only.value());
-        String rest = ", " + label(declared) + ", " + (isConstant ? stored.apply(only.value()) : "NULL")
-                + (only.isSubtracted() ? ", -1)" : ", 1)");
-        return inserted -> INSERTING + "(" + inserted + rest;
+        String other = amounts.size() == 1 && only.value().bare() instanceof Expr.Name name && tableOf(name).equals(EXCLUDED)
+                ? SqlNames.lower(name.column())
+                : column.name();
+        String constant = amounts.size() == 1 && isConstant(only.value()) ? stored.apply(only.value()) : "NULL";
+        String sign = only.isSubtracted() ? "-1" : "1";
+        return (inserted, row) -> INSERTING + "(" + inserted + ", " + label(declared) + ", "
+                + (other.equals(column.name()) ? constant : row.apply(other)) + ", " + sign + ")";
+    }
+
+    /** The row of a trigger is the same for the whole statement. */
+    private boolean isConstant(Expr value) {
+        return !value.has(Select.class)
+                && edits.isRepeatable(value)
+                && value.all(Expr.Name.class).stream().allMatch(name -> {
+                    Reference reference = sql.column(name);
+                    Source source = reference == null ? null : reference.source();
+                    return source != null && source.isWrittenRow() && !source.name().equals(EXCLUDED);
+                });
     }
 
     private String label(TableColumn column) {
@@ -149,7 +168,36 @@ public final class Increments {
         }
         Reference reference = sql.column(value);
         Source source = reference == null ? null : reference.source();
-        return source != null && source.name().equals(SqlNames.lower(alias)) && isStored(column, reference);
+        return source != null && isStored(column, reference) && isWrittenRow(source.name());
+    }
+
+    /** For a join, Hibernate names the table again after FROM, and reads the written row under that alias. */
+    private boolean isWrittenRow(String source) {
+        Set<String> both = new HashSet<>(List.of(source, SqlNames.lower(alias)));
+        Set<String> equal = new HashSet<>();
+        for (Expr condition : conditions) {
+            if (condition.bare() instanceof Expr.Binary test && test.operator() == Operator.EQUAL) {
+                List<Expr> left = test.left().row();
+                List<Expr> right = test.right().row();
+                for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
+                    if (left.get(i).bare() instanceof Expr.Name one
+                            && right.get(i).bare() instanceof Expr.Name other
+                            && one.column().equalsIgnoreCase(other.column())
+                            && both.equals(new HashSet<>(List.of(tableOf(one), tableOf(other))))) {
+                        equal.add(SqlNames.lower(one.column()));
+                    }
+                }
+            }
+        }
+        return both.size() == 1 || equal.contains("rowid") || equal.containsAll(key());
+    }
+
+    private static String tableOf(Expr.Name name) {
+        return SqlNames.lower(Objects.requireNonNullElse(name.table(), ""));
+    }
+
+    private List<String> key() {
+        return sql.catalog.keys(table).keys().get(0).columns();
     }
 
     private static boolean isZeroForNull(Expr.Call call) {

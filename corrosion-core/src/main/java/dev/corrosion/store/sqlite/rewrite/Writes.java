@@ -48,7 +48,7 @@ final class Writes {
     private final Increments increments;
 
     /** By column, what marks its inserted values as increments. */
-    private final Map<String, UnaryOperator<String>> counters = new HashMap<>(0);
+    private final Map<String, Increments.Counter> counters = new HashMap<>(0);
 
     /** An import must bring back the fractions and texts that earlier releases have stored. */
     private final boolean imports;
@@ -68,7 +68,7 @@ final class Writes {
         this.write = write;
         this.table = SqlNames.lower(((From.Table) write.target().rows()).name());
         this.alias = Objects.requireNonNullElse(write.target().alias(), table);
-        this.increments = new Increments(sql, edits, table, alias);
+        this.increments = new Increments(sql, edits, write, table, alias);
         this.imports = UncheckedWrites.isMarked(sql.parsed.text());
         sql.catalog.columns(table).forEach(column -> columns.put(column.name(), column));
     }
@@ -92,8 +92,7 @@ final class Writes {
 
     private void assignments(List<Write.Assignment> set) {
         set.forEach(this::assignment);
-        int count = set.stream().mapToInt(one -> one.columns().size()).sum();
-        forEachValue(set, (column, value) -> increments.markUpdate(column, value, count));
+forEachValue(set, increments::markUpdate);
     }
 
     /** Visits the columns that get an expression of their own. Of two for one column, SQLite takes the last. */
@@ -114,7 +113,7 @@ final class Writes {
     }
 
     private void findCounter(Column column, Expr value) {
-        UnaryOperator<String> mark = increments.ofInsert(
+        Increments.Counter mark = increments.ofInsert(
                 column,
                 value,
                 amount -> Objects.requireNonNullElse(decimal(column.name(), amount), edits.text(amount)));
@@ -123,8 +122,12 @@ final class Writes {
         }
     }
 
-    private String inserted(String name, String value) {
-        return counters.getOrDefault(name, UnaryOperator.identity()).apply(value);
+    /** Marks the value of a counter. The values are those of the named columns in its row. */
+    private String inserted(String name, String value, List<String> names, List<String> values) {
+        Increments.Counter counter = counters.get(name);
+        return counter == null
+                ? value
+                : counter.inserted(value, other -> names.contains(other) ? values.get(names.indexOf(other)) : "NULL");
     }
 
     private void assignment(Write.Assignment assignment) {
@@ -150,7 +153,7 @@ final class Writes {
         Map<String, String> defaults = defaults(names);
         for (String name : counters.keySet().stream().sorted().toList()) {
             if (!names.contains(name) && declared(name).hasDefault()) {
-                defaults.put(name, inserted(name, defaults.getOrDefault(name, defaultOf(name))));
+                defaults.put(name, inserted(name, defaults.getOrDefault(name, defaultOf(name)), List.of(), List.of()));
             }
         }
         String added = String.join(", ", defaults.values());
@@ -172,14 +175,20 @@ final class Writes {
         }
         for (Expr.Parentheses row : values) {
             row(names, row.items(), this::defaultOf);
-            for (int i = 0; i < names.size() && i < row.items().size(); i++) {
-                if (counters.containsKey(names.get(i))) {
-                    Expr value = row.items().get(i);
-                    edits.replace(value, inserted(names.get(i), edits.text(value)));
-                }
-            }
+markCounters(names, row.items());
             if (!defaults.isEmpty()) {
                 edits.replace(new Span(row.span().end() - 1, row.span().end()), ", " + added + ")");
+            }
+        }
+    }
+
+    private void markCounters(List<String> names, List<Expr> values) {
+        if (!counters.isEmpty() && names.size() == values.size()) {
+            List<String> texts = values.stream().map(edits::text).toList();
+            for (int i = 0; i < names.size(); i++) {
+                if (counters.containsKey(names.get(i))) {
+                    edits.replace(values.get(i), inserted(names.get(i), texts.get(i), names, texts));
+                }
             }
         }
     }
@@ -414,7 +423,7 @@ final class Writes {
             Selected one = all.get(i);
             outer.add(
                     absent == null || one.forms() == null
-                            ? (absent == null ? one.stored() : inserted(names.get(i), one.stored()))
+                            ? (absent == null ? one.stored() : inserted(names.get(i), one.stored(), names, inner))
                             : KeyForms.existing(
                                     sql.catalog.keys(table),
                                     names.get(i),
