@@ -112,7 +112,8 @@ final class LocalIncrements {
         boolean isIncrement = false;
         for (IncrementNotes.Column column : notes.columns(table.name())) {
             int index = column.indexIn(declared.columns());
-            boolean isAsked = index >= 0 && (only == ALL_COLUMNS || declared.columnIds().get(index) == only);
+            boolean isAsked =
+                    index >= 0 && (only == ALL_COLUMNS || declared.columnIds().get(index) == only);
             IncrementNotes.Note note = isAsked ? column.find(key) : null;
             Written cell = note == null ? null : read(table, index, key);
             if (note != null && cell != null && add(table, index, key, note, cell)) {
@@ -148,7 +149,7 @@ final class LocalIncrements {
             int index = column.indexIn(declared.columns());
             Written cell = index < 0 || !column.hasInserts() ? null : read(table, index, key);
             BigDecimal value = cell == null ? null : number(cell.value());
-            BigDecimal amount = value == null ? null : column.inserted(value);
+            BigDecimal amount = value == null ? null : column.takeInsert(value);
             if (cell != null && value != null && amount != null && amount.signum() != 0) {
                 // Where the latest write wins, an insert that continues the life of its row must follow the earlier
                 // cells (W2).

@@ -287,7 +287,8 @@ final class Triggers {
                 + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
                 + next("0") + ", " + self + ", " + VERSION + "(), " + inserted(cells + 1)
                 + " + 1, " + TS + "()) ON CONFLICT DO UPDATE SET cl = iif(" + replaced
-                + ", " + CONTINUED + "(cl - 1), " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
+                + ", " + CONTINUED + "(cl - 1), " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif("
+                + replaced
                 + ", cv + 1, 0))," + STAMP + "; " + firstSentinel();
     }
 

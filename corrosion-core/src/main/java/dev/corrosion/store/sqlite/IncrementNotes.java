@@ -7,7 +7,9 @@ import dev.corrosion.store.sqlite.rewrite.ValueFunction;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +32,8 @@ public final class IncrementNotes {
         /** By the hash of the key. */
         private final Map<Long, Note> updates = new HashMap<>();
 
-        /** The amount by the inserted value, since its key may not be known yet. */
-        private final Map<BigDecimal, BigDecimal> inserts = new HashMap<>();
+        /** The amounts by the inserted value, since its key may not be known yet. */
+        private final Map<BigDecimal, Deque<BigDecimal>> inserts = new HashMap<>();
 
         private Column(String name) {
             this.name = name;
@@ -55,9 +57,14 @@ public final class IncrementNotes {
             return !inserts.isEmpty();
         }
 
-        /** Returns how much of an inserted value counts as an increment; null if no incrementing upsert has inserted it. */
-        public @Nullable BigDecimal inserted(BigDecimal value) {
-            return inserts.get(value.stripTrailingZeros());
+        /** Removes the note of a value, and returns how much of it counts as an increment; null if no upsert was about to insert it. */
+        public @Nullable BigDecimal takeInsert(BigDecimal value) {
+            BigDecimal plain = value.stripTrailingZeros();
+            Deque<BigDecimal> amounts = inserts.get(plain);
+            if (amounts != null && amounts.size() == 1) {
+                inserts.remove(plain);
+            }
+            return amounts == null ? null : amounts.poll();
         }
     }
 
@@ -72,11 +79,16 @@ public final class IncrementNotes {
             @Override
             protected void xFunc() throws SQLException {
                 List<@Nullable Object> key = new ArrayList<>();
-                for (int i = 3; i < args(); i++) {
+                for (int i = 4; i < args(); i++) {
                     key.add(value(i));
                 }
                 Object value = value(0);
-                column(value_text(1)).updates.put(hash(key), new Note(value(2), value));
+                Column column = column(value_text(1));
+                column.updates.put(hash(key), new Note(value(3), value));
+                BigDecimal excluded = column.hasInserts() ? Decimals.of(value(2)) : null;
+                if (excluded != null) {
+                    column.takeInsert(excluded);
+                }
                 answer(value);
             }
         });
@@ -88,7 +100,10 @@ public final class IncrementNotes {
                 BigDecimal amount = Decimals.of(value(2));
                 if (number != null) {
                     BigDecimal added = amount == null ? number : value_int(3) < 0 ? amount.negate() : amount;
-                    column(value_text(1)).inserts.put(number.stripTrailingZeros(), added);
+                    column(value_text(1))
+                            .inserts
+                            .computeIfAbsent(number.stripTrailingZeros(), absent -> new ArrayDeque<>(1))
+                            .add(added);
                 }
                 answer(value);
             }

@@ -51,7 +51,9 @@ class IncrementsClusterTest {
                                 Statement.of(
                                         "UPDATE totals SET amount = amount + :more WHERE k = :k",
                                         Map.of("more", new BigDecimal("1.01"), "k", "tea")),
-                                Statement.of("DELETE FROM sales"), Statement.of("INSERT INTO timed VALUES ('x', ?1, 'a') ON CONFLICT DO UPDATE SET n = n + ?1",
+                                Statement.of("DELETE FROM sales"),
+                                Statement.of(
+                                        "INSERT INTO timed VALUES ('x', ?1, 'a') ON CONFLICT DO UPDATE SET n = n + ?1",
                                         5),
                                 Statement.of("UPDATE timed SET n = n + ?, s = ?", 2, "of " + machine.number),
                                 Statement.of("UPDATE timed SET n = n + 0")));

@@ -74,7 +74,8 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
      * @param run identity of the run; null for the next number
      */
     List<Statement> request(@Nullable Long run, Instant time, @Nullable Instant seen, Instant now) {
-        String isDue = "NOT EXISTS (SELECT 1 FROM corrosion_scheduled_runs WHERE task = ?2 AND requested_at > ?5 AND requested_at <= ?6)";
+        String isDue =
+                "NOT EXISTS (SELECT 1 FROM corrosion_scheduled_runs WHERE task = ?2 AND requested_at > ?5 AND requested_at <= ?6)";
         String unlessRequested = isDue + " ON CONFLICT DO UPDATE SET requested_at = ?4, ";
         String insert = "INSERT INTO corrosion_scheduled_runs (task, run, requested_at) ";
         @Nullable Object[] values = {
@@ -85,7 +86,8 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
             seen == null ? Long.MIN_VALUE : seen.toEpochMilli(),
             now.plus(MAX_AHEAD).toEpochMilli()
         };
-        // Even the first request is an update, so that it wins over the row without a run that another instance inserts.
+        // Even the first request is an update, so that it wins over the row without a run that another instance
+        // inserts.
         Statement create = Statement.of(insert + "SELECT ?1, 0, ?5 WHERE " + isDue + " ON CONFLICT DO NOTHING", values);
         Statement request = Statement.of(
                 insert + "SELECT ?1, coalesce(?3, 1), ?4 WHERE " + unlessRequested + "run = coalesce(?3, run + 1)",

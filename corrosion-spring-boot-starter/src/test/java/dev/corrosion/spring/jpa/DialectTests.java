@@ -105,6 +105,18 @@ class DialectTests {
         List<Pass> later = new ArrayList<>();
     }
 
+    @Entity(name = "Bin")
+    static class Bin {
+        @Id
+        Long id;
+
+        int pieces;
+
+        @ManyToOne
+        @JoinColumn(name = "outer_bin")
+        Bin outerBin;
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EntityScan(basePackageClasses = DialectTests.class)
     @ImportAutoConfiguration({
@@ -123,6 +135,7 @@ class DialectTests {
         CorrosionSchema tickets() {
             return new CorrosionSchema("tickets", """
                     CREATE TABLE person (id INTEGER PRIMARY KEY);
+                    CREATE TABLE bin (id INTEGER PRIMARY KEY, pieces INTEGER, outer_bin BIGINT);
                     CREATE TABLE ticket (
                         id INTEGER PRIMARY KEY, expires TIMESTAMP, booked TIMESTAMP, lasts NUMERIC, total TEXT,
                         changed TIMESTAMP, balance NUMERIC(10, 2), owner BIGINT REFERENCES person,
@@ -331,11 +344,13 @@ class DialectTests {
         for (String update : List.of(
                 "update Pass p set p.rides = p.rides + :n",
                 "update Pass set rides = coalesce(rides, 0) - :n",
+                "update Bin b set b.pieces = b.pieces - :n where b.outerBin.pieces = 5 or b.outerBin.pieces = 6",
                 "update Ticket t set t.balance = t.balance + :n * 0.5BD",
                 "update Ticket set balance = coalesce(balance, 0) - :n")) {
             clear();
             jdbc.update("INSERT INTO ticket (id, balance) VALUES (1, 2.5)");
             jdbc.update("INSERT INTO pass VALUES (1, 10, NULL)");
+            jdbc.update("REPLACE INTO bin VALUES (1, 5, NULL), (2, 10, 1)");
 
             inTransaction(
                     () -> entities.createQuery(update).setParameter("n", 3).executeUpdate());

@@ -211,13 +211,17 @@ final class TableMove {
     }
 
     private static Statement record(String table, String state) {
-        return Statement.of("INSERT INTO named_database_moves VALUES (?, ?, NULL) ON CONFLICT DO NOTHING", table, state);
+        return Statement.of(
+                "INSERT INTO named_database_moves VALUES (?, ?, NULL) ON CONFLICT DO NOTHING", table, state);
     }
 
     /** An update, since that wins over the insert of another holder, even a later one. */
     private static Statement digest(String table, @Nullable String digest) {
         return Statement.of(
-                "UPDATE named_database_moves SET digest = ? WHERE name = ? AND state = ? AND digest IS NULL", digest, table, DONE);
+                "UPDATE named_database_moves SET digest = ? WHERE name = ? AND state = ? AND digest IS NULL",
+                digest,
+                table,
+                DONE);
     }
 
     private Mono<Void> write(List<Statement> statements) {

@@ -1,21 +1,21 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import java.util.HashSet;
-import java.util.Objects;
-import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Operator;
 import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Increments {
 
-    /** SQL function that notes the new value of an incremented cell, and returns it. Its further arguments are the {@link #label}, the old value, and the key. */
+    /** SQL function that notes the new value of an incremented cell, and returns it. Its further arguments are the {@link #label}, the value that an upsert has not inserted, the old value, and the key. */
     public static final String UPDATING = "corrosion_adding";
 
     /**
@@ -56,6 +56,7 @@ public final class Increments {
     private final Edits edits;
     private final String table;
     private final String alias;
+    private final boolean isUpsert;
 
     /** The conditions that each written row meets. */
     private final List<Expr> conditions;
@@ -68,6 +69,7 @@ public final class Increments {
         this.edits = edits;
         this.table = table;
         this.alias = alias;
+        this.isUpsert = write instanceof Write.Insert;
     }
 
     /** Marks the value that a column is set to, if that is an increment. */
@@ -81,7 +83,9 @@ public final class Increments {
                 .collect(Collectors.joining(", "));
         edits.replace(
                 value,
-                UPDATING + "(" + edits.text(value) + ", " + label(declared) + ", " + arguments + ")");
+                UPDATING + "(" + edits.text(value) + ", " + label(declared) + ", "
+                        + (isUpsert ? EXCLUDED + "." + SqlNames.quote(column.name()) : "NULL") + ", " + arguments
+                        + ")");
     }
 
     /**
@@ -99,7 +103,9 @@ public final class Increments {
             return null;
         }
         Term only = amounts.get(0);
-        String other = amounts.size() == 1 && only.value().bare() instanceof Expr.Name name && tableOf(name).equals(EXCLUDED)
+        String other = amounts.size() == 1
+                        && only.value().bare() instanceof Expr.Name name
+                        && tableOf(name).equals(EXCLUDED)
                 ? SqlNames.lower(name.column())
                 : column.name();
         String constant = amounts.size() == 1 && isConstant(only.value()) ? stored.apply(only.value()) : "NULL";
@@ -115,7 +121,9 @@ public final class Increments {
                 && value.all(Expr.Name.class).stream().allMatch(name -> {
                     Reference reference = sql.column(name);
                     Source source = reference == null ? null : reference.source();
-                    return source != null && source.isWrittenRow() && !source.name().equals(EXCLUDED);
+                    return source != null
+                            && source.isWrittenRow()
+                            && !source.name().equals(EXCLUDED);
                 });
     }
 

@@ -92,7 +92,7 @@ final class Writes {
 
     private void assignments(List<Write.Assignment> set) {
         set.forEach(this::assignment);
-forEachValue(set, increments::markUpdate);
+        forEachValue(set, increments::markUpdate);
     }
 
     /** Visits the columns that get an expression of their own. Of two for one column, SQLite takes the last. */
@@ -175,7 +175,7 @@ forEachValue(set, increments::markUpdate);
         }
         for (Expr.Parentheses row : values) {
             row(names, row.items(), this::defaultOf);
-markCounters(names, row.items());
+            markCounters(names, row.items());
             if (!defaults.isEmpty()) {
                 edits.replace(new Span(row.span().end() - 1, row.span().end()), ", " + added + ")");
             }
