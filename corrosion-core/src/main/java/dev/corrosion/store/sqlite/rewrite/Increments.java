@@ -45,7 +45,7 @@ public final class Increments {
 
     /** Marks a value that an upsert inserts into a column which it would otherwise increment. */
     interface Counter {
-        /** @param row gives the SQL for the inserted value of another column */
+        /** Returns the marked value. The row gives the SQL for the inserted value of another column. */
         String inserted(String value, UnaryOperator<String> row);
     }
 

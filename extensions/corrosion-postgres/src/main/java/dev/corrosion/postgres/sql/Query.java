@@ -61,7 +61,7 @@ sealed interface Query {
         }
     }
 
-    /** @param sum the value before its conversion to the column, if it adds or subtracts exact numbers */
+    /** An item of SET. The sum is its value before the conversion to the column, if that adds or subtracts numbers. */
     record Assignment(
             List<String> columns, Expr value, @Nullable Expr sum) {}
 
