@@ -93,13 +93,14 @@ final class FleetOutcome {
                 process -> process.node().status().activity().sync().synced() ? List.of() : List.of("is not synced"));
     }
 
-    /** Rows that were lost in part or left out of a snapshot, and wrong clocks, are reasons to warn; different schemas are none. */
+    /** Lost inserts, rows that were lost in part or left out of a snapshot, and wrong clocks are reasons to warn; different schemas are none. */
     void checkWarnings() {
         boolean mayHaveLostRows = fleet.lostDisks() > 0 && fleet.history.uncertainRows() > 0;
         boolean hasWrongClocks = world.machines.stream().anyMatch(machine -> !machine.skew.isZero());
         eventually(Check.NO_WARNINGS, process -> process.node().status().warnings().stream()
                 .filter(warning -> !hasWrongClocks || !warning.contains("check the clocks"))
                 .filter(warning -> !warning.contains("-left-out-"))
+                .filter(warning -> !warning.contains("inserted the same key"))
                 .filter(warning -> !mayHaveLostRows || warning.contains("schema"))
                 .toList());
     }
